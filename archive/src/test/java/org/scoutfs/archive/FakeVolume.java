@@ -239,7 +239,7 @@ public final class FakeVolume implements Volume {
     }
 
     @Override
-    public List<SmallFile> small(List<Long> inos, String record) throws FsException {
+    public List<SmallFile> readSmall(List<Long> inos, String record) throws FsException {
         List<SmallFile> small = new ArrayList<>();
         for (long ino : batches ? inos : List.<Long>of()) {
             if (takes(Call.READ, ino)) {

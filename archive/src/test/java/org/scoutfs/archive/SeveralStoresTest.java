@@ -75,7 +75,7 @@ class SeveralStoresTest {
         String record = Objects.requireNonNull(f.volume.inode(ino).record(packed.recordName()));
         return dir.resolve("packed")
                 .resolve(Objects.requireNonNull(Objects.requireNonNull(ArchiveRecord.parse(record))
-                                .place()
+                                .location()
                                 .in())
                         .object());
     }
@@ -168,7 +168,7 @@ class SeveralStoresTest {
         long version = f.volume.inode(ino).version;
         MemorySegment lost = MemorySegment.ofArray(bytes(2, lostBytes));
         try (ObjectWriter writer = files.write(new FileVersion(ino, version, lostBytes, 0, Timespec.ZERO))) {
-            writer.part(lost);
+            writer.addPart(lost);
             writer.finish();
         }
         archive(packed);

@@ -50,8 +50,8 @@ public final class TestStores {
     }
 
     /** The file that has some contents. */
-    public static Path path(ArchiveStore store, CopyLocation place) {
-        return store.directories().getLast().resolve(place.object());
+    public static Path path(ArchiveStore store, CopyLocation location) {
+        return store.directories().getLast().resolve(location.object());
     }
 
     /** What writers have begun in a directory. */

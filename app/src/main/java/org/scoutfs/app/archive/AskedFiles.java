@@ -36,7 +36,7 @@ import org.scoutfs.libc.NameText;
 final class AskedFiles implements EarlierFiles {
     private final HistoryQuestions agent;
     private final Found found;
-    private final List<Xattr> mark;
+    private final List<Xattr> extraXattrs;
     private final OwnIds ids = OwnIds.ofProcess();
 
     /**
@@ -58,7 +58,7 @@ final class AskedFiles implements EarlierFiles {
     AskedFiles(HistoryQuestions agent, Found found, List<Xattr> mark) {
         this.agent = agent;
         this.found = found;
-        this.mark = mark;
+        this.extraXattrs = mark;
         for (int i = 0; i < found.way().size(); i++) {
             EarlierFile file = found.way().get(i);
             known.put(file.ino(), new Known(file, found.state(), steps(found, i + 1), Outcome.EXACT));
@@ -96,7 +96,7 @@ final class AskedFiles implements EarlierFiles {
                 .filter(xattr -> !NameText.decode(xattr.name()).equals(UndeleteCommand.UNFINISHED))
                 .forEach(xattr -> xattrs.add(new Xattr(xattr.name(), xattr.value())));
         if (ino == found.way().getLast().ino()) {
-            xattrs.addAll(mark);
+            xattrs.addAll(extraXattrs);
         }
         FileStat stat = new FileStat(
                 ids.mode(item),

@@ -84,7 +84,7 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
     private int runWithStores() throws FsException, IOException, InterruptedException {
         checkOptions();
         if (isForAll() == !files.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), whatToName());
+            throw new ParameterException(spec.commandLine(), missingArgumentsMessage());
         }
         named.addAll(withListed(files));
         try (Host host = Host.system();
@@ -115,7 +115,7 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         return false;
     }
 
-    String whatToName() {
+    String missingArgumentsMessage() {
         return "name files, or --all";
     }
 

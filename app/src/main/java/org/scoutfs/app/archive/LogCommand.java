@@ -82,7 +82,7 @@ public final class LogCommand extends ListingCommand {
                         (catalog, _) -> moments(catalog, path, catalogs.damaged(catalog)),
                         found -> !found.isEmpty());
             } catch (FsException e) {
-                listSound(catalogs, path, out);
+                listUndamagedStates(catalogs, path, out);
                 throw e;
             }
             if (moments.isEmpty()) {
@@ -164,7 +164,7 @@ public final class LogCommand extends ListingCommand {
         return new PathHistory(catalog, names(path), ContentsChoice::stored).moments(damaged);
     }
 
-    private void listSound(Catalogs catalogs, String path, Output out) throws FsException {
+    private void listUndamagedStates(Catalogs catalogs, String path, Output out) throws FsException {
         Catalogs.Damage damage = catalogs.leastDamaged();
         try {
             if (damage != null) {

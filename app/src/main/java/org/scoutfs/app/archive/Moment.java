@@ -107,7 +107,7 @@ public final class Moment implements ITypeConverter<Moment.At> {
                 : LocalTime.parse(found.group("clock") + half, CLOCK_12);
         String day = (words.substring(0, found.start()) + words.substring(found.end())).strip();
         if (day.isEmpty()) {
-            return last(time, now.withZoneSameInstant(zone(found.group("zone"), now)));
+            return lastOccurrence(time, now.withZoneSameInstant(zone(found.group("zone"), now)));
         }
         ZoneId zone = zone(found.group("zone"), ZonedDateTime.of(day(day, now), time, now.getZone()));
         return ZonedDateTime.of(day(day, now.withZoneSameInstant(zone)), time, zone)
@@ -118,7 +118,7 @@ public final class Moment implements ITypeConverter<Moment.At> {
      * Returns the most recent occurrence of a time of day, as Unix time. On the night when clocks go back, some times
      * occur twice.
      */
-    private static long last(LocalTime time, ZonedDateTime now) {
+    private static long lastOccurrence(LocalTime time, ZonedDateTime now) {
         for (LocalDate day = now.toLocalDate(); ; day = day.minusDays(1)) {
             ZonedDateTime first = ZonedDateTime.of(day, time, now.getZone());
             if (!first.isAfter(now)) {

@@ -114,7 +114,7 @@ final class NewStoreOptions {
                 log.problem(ArchiveTrouble.exposed(exposure));
             }
             log.plain("%s is the archive store of the volume with fsid %016x"
-                    .formatted(Storages.shown(place), volume.fsid()));
+                    .formatted(Storages.displayName(place), volume.fsid()));
             if (settings != null) {
                 log.plain("it " + Attachment.text(settings) + "; give it cartridges with 'scoutfs tape label'");
             }

@@ -71,8 +71,8 @@ final class PolicyOptions {
     }
 
     /** Checks the watermarks among some settings, and returns an error message; empty if they are valid. */
-    static String problem(Map<Setting, Long> values) {
-        long high = values.getOrDefault(Setting.HIGH_WATER, Setting.HIGH_WATER.unset());
+    static String watermarkProblem(Map<Setting, Long> values) {
+        long high = values.getOrDefault(Setting.HIGH_WATER, Setting.HIGH_WATER.defaultValue());
         return values.getOrDefault(Setting.LOW_WATER, 0L) > Math.max(0, high)
                 ? "--low-water must not be above --high-water"
                 : high <= 0 ? "--high-water must be above 0" : "";

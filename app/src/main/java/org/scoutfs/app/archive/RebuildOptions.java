@@ -86,7 +86,7 @@ public final class RebuildOptions {
         if (!ids.isEmpty() && ids.size() != stores.names().size()) {
             throw new ParameterException(command, "give one --id for each --store");
         }
-        if (stores.names().stream().map(Storages::shown).distinct().count()
+        if (stores.names().stream().map(Storages::displayName).distinct().count()
                 < stores.names().size()) {
             throw new ParameterException(command, "a place is named twice");
         }
@@ -103,7 +103,7 @@ public final class RebuildOptions {
                         .requireAll()
                         .all()) {
                     try (store) {
-                        terminal.run(host, List.of(store), null, RebuildJob.KIND, scope.words());
+                        terminal.run(host, List.of(store), null, RebuildJob.KIND, scope.toArguments());
                     }
                 }
             } else {

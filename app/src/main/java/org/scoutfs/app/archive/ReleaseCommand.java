@@ -62,7 +62,7 @@ public final class ReleaseCommand extends FilesCommand {
     }
 
     @Override
-    String whatToName() {
+    String missingArgumentsMessage() {
         return "name files or directories";
     }
 

@@ -206,7 +206,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (fromTape != null && fromTape.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--from-tape takes a device, or nothing");
         }
-        takeBackMetaDevice();
+        fixFromTapeArgument();
         if (one == devices.size() > 0 || one != (into != null) || !one && devices.size() != 2) {
             throw new ParameterException(
                     spec.commandLine(), "name two devices for a whole volume, or --path and --into for a part of it");
@@ -230,7 +230,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         try {
             return restore();
         } finally {
-            if (remove(onSignal) && step == Step.FILLING) {
+            if (tryRemoveHook(onSignal) && step == Step.FILLING) {
                 remark(step.advice);
             }
         }
@@ -241,7 +241,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
      *
      * @return false if the JVM is already shutting down
      */
-    private static boolean remove(Thread hook) {
+    private static boolean tryRemoveHook(Thread hook) {
         try {
             return Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
@@ -279,7 +279,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             // A store that was not named may belong to another volume, and hold that volume's states.
             Catalogs catalogs =
                     Catalogs.of(opened, store -> fsids.isEmpty() || fsids.contains(store.fsid()), this::remark);
-            try (OwnFetcher _ = opened.all().stream().anyMatch(TapeStores::is)
+            try (OwnFetcher _ = opened.all().stream().anyMatch(TapeStores::isTapeStore)
                     ? new OwnFetcher(opened.all(), TapeAccess.ofHost(), host, this::remark)
                     : null) {
                 return restorePath(host, opened, catalogs, path, into);
@@ -288,7 +288,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     /** Corrects the parsing of {@code --from-tape META DATA}, where picocli mistakes META for the tape device. */
-    private void takeBackMetaDevice() {
+    private void fixFromTapeArgument() {
         List<String> words = spec.commandLine().getParseResult().originalArgs();
         if (fromTape != null
                 && path == null
@@ -354,7 +354,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             log.plain("restoring the volume with fsid %016x as it was at %s"
                     .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
             RestorePlan plan = RestorePlan.ofVolume(opened, catalog, state);
-            makeEmpty(former);
+            formatDevices(former);
             return fill(host, plan, former, log);
         });
         run(new SuperBlockCommands.QuorumConfigChange(), quorumArguments(made.former));
@@ -469,7 +469,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
     }
 
-    private void makeEmpty(SuperBlock former) throws FsException {
+    private void formatDevices(SuperBlock former) throws FsException {
         List<String> words = new ArrayList<>(
                 List.of("-Q", VolumeFromStore.temporarySlot(), "-V", Long.toString(former.formatVersion())));
         if (force || step == Step.FILLING) {
@@ -514,13 +514,13 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private static String summary(Result result) {
         return "restored %,d inodes with %,d names; %,d files are empty, since the store had none of their contents yet"
                         .formatted(result.inodes(), result.names(), result.empty())
-                + more(result.earlier(), "have earlier contents or interim copies")
-                + more(result.damaged(), "have only damaged copies")
-                + more(result.absent(), "wait for a missing store")
-                + more(result.leftOut(), "damaged records were left out");
+                + optionalCount(result.earlier(), "have earlier contents or interim copies")
+                + optionalCount(result.damaged(), "have only damaged copies")
+                + optionalCount(result.absent(), "wait for a missing store")
+                + optionalCount(result.leftOut(), "damaged records were left out");
     }
 
-    private static String more(long count, String what) {
+    private static String optionalCount(long count, String what) {
         return count == 0 ? "" : "; %,d %s".formatted(count, what);
     }
 }

@@ -253,7 +253,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                 return store.id();
             }
         }
-        KnownStore known = settings.called(name);
+        KnownStore known = settings.findStore(name);
         return known == null || known.state() != KnownStore.State.ACTIVE ? null : known.id();
     }
 

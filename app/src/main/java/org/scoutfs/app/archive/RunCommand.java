@@ -175,7 +175,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     }
 
     private AgentOptions options() {
-        String problem = PolicyOptions.problem(policy.given());
+        String problem = PolicyOptions.watermarkProblem(policy.given());
         check(problem.isEmpty(), problem);
         check(copies > 0 && copies <= THREADS_MAX, "--copies must be 1 to " + THREADS_MAX);
         check(stages > 0 && stages <= THREADS_MAX, "--stages must be 1 to " + THREADS_MAX);

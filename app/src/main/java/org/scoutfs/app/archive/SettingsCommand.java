@@ -96,7 +96,7 @@ final class SettingsCommand extends ListingCommand {
                 next = next.with(setting, given.get(setting));
             }
         }
-        String problem = PolicyOptions.problem(next.values());
+        String problem = PolicyOptions.watermarkProblem(next.values());
         if (!problem.isEmpty()) {
             throw mistake(problem);
         }

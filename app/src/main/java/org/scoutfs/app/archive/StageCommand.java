@@ -99,8 +99,8 @@ public final class StageCommand extends FilesCommand {
         for (ArchiveStore store : stores) {
             try {
                 if (Ownership.isOwner(volume, store)) {
-                    store.uses().saveOfCommand();
-                    store.staged().times().saveOfCommand();
+                    store.uses().saveForCommand();
+                    store.staged().times().saveForCommand();
                 }
             } catch (IOException e) {
                 log.problem("the staged files may be released again soon, since " + store.location()

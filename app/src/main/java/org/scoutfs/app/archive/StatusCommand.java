@@ -191,7 +191,7 @@ public final class StatusCommand extends ListingCommand {
         if (!Ownership.isOwner(volume, store)) {
             return Map.of(
                     "lent",
-                    FormerOwners.is(volume, store)
+                    FormerOwners.isFormerOwner(volume, store)
                             ? FormerOwners.text(mountPath, store)
                             : "this volume only stages from it");
         }
@@ -211,7 +211,7 @@ public final class StatusCommand extends ListingCommand {
             present.text("name", known.name()).text("state", known.state().word());
         }
         StoreListCommand.addStranded(volume, stores.settings(), present);
-        if (TapeStores.is(store)) {
+        if (TapeStores.isTapeStore(store)) {
             int number = 0;
             List<Problem> reported = TapeProblems.of(store.location(), ArchiveProgress.of(store, stores.clock()));
             for (Problem problem : TapeProblems.withPresentLosses(reported, store)) {
@@ -241,7 +241,7 @@ public final class StatusCommand extends ListingCommand {
                 .text("fsid", "%016x".formatted(store.fsid()))
                 .unsigned("position", position.seq())
                 .unsigned("behind", behind)
-                .unsigned("to_try_again", position.left())
+                .unsigned("to_try_again", position.unarchivedFiles())
                 .unsigned("data_used_percent", volume.space().usedPercent());
         RecallStatus.of(volume).addTo(values);
         remarks(volume, mountPath, store).forEach(values::text);

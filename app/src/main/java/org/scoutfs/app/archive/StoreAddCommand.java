@@ -81,10 +81,10 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             boolean exists = hasStore(place, host);
             if (!exists) {
                 requireFree(stores.settings(), 0, place);
-                requireApart(stores.settings(), place, host);
+                requireNotNested(stores.settings(), place, host);
                 String contents = layout.contents();
                 if (contents != null) {
-                    requireApart(stores.settings(), contents, host);
+                    requireNotNested(stores.settings(), contents, host);
                 }
                 layout.make(place, buckets, stores.volume(), host, log);
             } else if (!layout.isEmpty()) {
@@ -93,7 +93,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             try (ArchiveStore store = Storages.openStore(place, buckets, host)) {
                 requireUsable(stores, store);
                 if (Handover.wasRetiredBy(stores.volume(), store)) {
-                    Handover.toMounted(host, store, stores.volume());
+                    Handover.giveToMounted(host, store, stores.volume());
                 }
                 long now = host.clock().wallTime().seconds();
                 stores.change(present -> with(present, store.id(), place, now));
@@ -116,7 +116,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
 
     private boolean hasStore(String place, Host host) throws IOException {
         try (ObjectStorage storage = Storages.open(place, buckets, host)) {
-            return Storages.hasPlace(place) && storage.info(NewStore.MARK) != null;
+            return Storages.hasPlace(place) && storage.info(NewStore.HEADER) != null;
         }
     }
 
@@ -138,7 +138,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
      * Throws if a place is inside another store, or contains one. Two stores in one tree would count as two copies, but
      * be lost together.
      */
-    private void requireApart(ArchiveSettings settings, String place, Host host) throws FsException, IOException {
+    private void requireNotNested(ArchiveSettings settings, String place, Host host) throws FsException, IOException {
         for (KnownStore other : settings.stores()) {
             String known = Storages.withoutOptions(other.place());
             if ((areNested(known, Storages.withoutOptions(place)) || areNested(known, withoutLinks(place)))

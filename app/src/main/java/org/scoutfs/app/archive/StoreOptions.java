@@ -91,7 +91,7 @@ public final class StoreOptions {
             boolean bare = Storages.isRemote(store)
                     ? !store.contains("?") && buckets.given().isEmpty()
                     : KnownStore.NAME.matcher(store).matches() && !Storages.holdsStore(store);
-            KnownStore known = bare ? settings.called(store) : null;
+            KnownStore known = bare ? settings.findStore(store) : null;
             try {
                 places.add(known == null ? Storages.fullPlace(store, buckets) : known.place());
             } catch (IOException e) {

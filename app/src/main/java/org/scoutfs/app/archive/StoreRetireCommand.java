@@ -73,13 +73,13 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
                     // The previous run may have been interrupted before it took the store away from the volume.
                     ArchiveStore retired = opened.store(known.id());
                     if (retired != null) {
-                        Handover.toNoVolume(stores.volume(), retired);
+                        Handover.takeFromVolume(stores.volume(), retired);
                     }
-                    log.plain(switchOff(known));
+                    log.plain(retiredMessage(known));
                     return 0;
                 }
                 ArchiveStore store = require(opened, known);
-                ArchiveStore heir = heir(stores, opened, known);
+                ArchiveStore heir = chooseHeir(stores, opened, known);
                 Retirement.Result result =
                         new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
                 log.plain(
@@ -96,13 +96,13 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
                                             + " 'scoutfs archive store lose --force "
                                             + known.name() + "'"));
                 }
-                log.plain(switchOff(known));
+                log.plain(retiredMessage(known));
             }
         }
         return 0;
     }
 
-    private static String switchOff(KnownStore store) {
+    private static String retiredMessage(KnownStore store) {
         return "the store " + store.shown() + " is retired, and may be switched off";
     }
 
@@ -122,7 +122,7 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
      * Returns the heir: the store given with --to, else the one that an earlier run chose, else the active directory or
      * bucket that was added last.
      */
-    private ArchiveStore heir(VolumeStores stores, StoreSet opened, KnownStore retiring) throws FsException {
+    private ArchiveStore chooseHeir(VolumeStores stores, StoreSet opened, KnownStore retiring) throws FsException {
         KnownStore earlier = opened.settings().store(retiring.heir());
         List<KnownStore> candidates = to != null
                 ? List.of(stores.find(to))
@@ -132,7 +132,7 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
         for (KnownStore candidate : candidates) {
             if (candidate.id() != retiring.id()
                     && candidate.state() == KnownStore.State.ACTIVE
-                    && !TapeStores.is(require(opened, candidate))) {
+                    && !TapeStores.isTapeStore(require(opened, candidate))) {
                 return require(opened, candidate);
             }
         }

@@ -36,8 +36,9 @@ final class StoreTakeover {
     StoreTakeover(Host host, List<ArchiveStore> stores) throws FsException, InterruptedException {
         this.host = host;
         this.stores = List.copyOf(stores);
-        Map<ArchiveStore, IOException> _ = requireLost("to try a restore beside it use --drill; to replace that volume,"
-                + " stop its agents and unmount it first");
+        Map<ArchiveStore, IOException> _ =
+                requireVolumeGone("to try a restore beside it use --drill; to replace that volume,"
+                        + " stop its agents and unmount it first");
     }
 
     /**
@@ -45,7 +46,7 @@ final class StoreTakeover {
      *
      * @return the stores that could not be checked, with the reasons
      */
-    private Map<ArchiveStore, IOException> requireLost(String advice) throws FsException, InterruptedException {
+    private Map<ArchiveStore, IOException> requireVolumeGone(String advice) throws FsException, InterruptedException {
         Map<ArchiveStore, IOException> unknown = new HashMap<>();
         List<MountFacts> mounts = MountFacts.all(MountFacts.RUN);
         for (ArchiveStore store : stores) {
@@ -92,12 +93,13 @@ final class StoreTakeover {
      * @throws FsException EBUSY if the former volume is alive now
      */
     void give(CatalogState state, long fsid, Consumer<String> remarks) throws FsException, InterruptedException {
-        Map<ArchiveStore, IOException> failed = requireLost("the stores stay with it, and the new volume can only stage"
-                + " from them, as after --drill; 'scoutfs archive adopt' gives them to the new one");
+        Map<ArchiveStore, IOException> failed =
+                requireVolumeGone("the stores stay with it, and the new volume can only stage"
+                        + " from them, as after --drill; 'scoutfs archive adopt' gives them to the new one");
         for (ArchiveStore store : stores) {
             try {
                 if (!failed.containsKey(store)) {
-                    Handover.toRestored(host, store, state, fsid);
+                    Handover.giveToRestored(host, store, state, fsid);
                 }
             } catch (IOException e) {
                 failed.put(store, e);

@@ -43,7 +43,7 @@ public final class StoresOrVolume {
             description = "Use the stores of the volume that is mounted here, instead of naming them.")
     private @Nullable String volume;
 
-    private String usualVolume = new VolumePath().get();
+    private String defaultVolume = new VolumePath().get();
 
     /** Returns whether neither a store nor a volume was given. */
     public boolean isEmpty() {
@@ -60,7 +60,7 @@ public final class StoresOrVolume {
      */
     public void assumeVolume(String path) {
         try (Volume _ = new MountedVolume(path)) {
-            usualVolume = path;
+            defaultVolume = path;
         } catch (FsException e) {
             // The path is on another file system.
         }
@@ -74,7 +74,7 @@ public final class StoresOrVolume {
         if (volume == null && !stores.isEmpty() && !stores.hasNames()) {
             return ArchiveSettings.NONE;
         }
-        String path = Objects.requireNonNullElse(volume, usualVolume);
+        String path = Objects.requireNonNullElse(volume, defaultVolume);
         ArchiveSettings settings;
         try (Volume mounted = new MountedVolume(path)) {
             settings = ArchiveSettings.read(mounted);
@@ -128,10 +128,11 @@ public final class StoresOrVolume {
     /** Opens the given stores, which must be tape stores, or else the tape stores of the volume. */
     public List<ArchiveStore> openTapes(Host host) throws FsException, IOException {
         StoreSet all = stores.open(host, settings(), false);
-        List<ArchiveStore> tapes = all.all().stream().filter(TapeStores::is).toList();
+        List<ArchiveStore> tapes =
+                all.all().stream().filter(TapeStores::isTapeStore).toList();
         if (!stores.isEmpty() || tapes.isEmpty()) {
             for (ArchiveStore store : all.requireAll().all()) {
-                if (!TapeStores.is(store)) {
+                if (!TapeStores.isTapeStore(store)) {
                     all.close();
                     throw new FsException(
                             Errno.EINVAL,

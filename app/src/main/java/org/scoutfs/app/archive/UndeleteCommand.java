@@ -125,7 +125,7 @@ final class UndeleteCommand extends RestoringCommand {
                         Errno.EINVAL, "the root directory cannot be undeleted: name the files or directories in it");
             }
             Path target = into == null ? path.path() : NameText.path(into).resolve(name);
-            long time = at == null ? unfinished(target) : latest;
+            long time = at == null ? unfinishedStateTime(target) : latest;
             FsException[] missing = {null};
             boolean known = path.ask(questions, (agent, names) -> {
                 Found found;
@@ -212,7 +212,7 @@ final class UndeleteCommand extends RestoringCommand {
             finish(target, !existed);
         }
         if (directory && at == null && (existed || files == 0) && !isStopped()) {
-            tellOfEarlierFiles(path, found.state(), questions);
+            reportEarlierFiles(path, found.state(), questions);
         }
     }
 
@@ -220,7 +220,7 @@ final class UndeleteCommand extends RestoringCommand {
      * Points out files that were removed from a directory before the restored state. After {@code rm dir/*}, the
      * directory's last state is empty, and the user wants an earlier one.
      */
-    private void tellOfEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
+    private void reportEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
         LongSummaryStatistics times = new LongSummaryStatistics();
         try {
             path.findDeleted(questions, files -> {
@@ -260,7 +260,7 @@ final class UndeleteCommand extends RestoringCommand {
      * Returns the time of the state from which an earlier run began to fill a directory; {@link Long#MAX_VALUE} if
      * there is none.
      */
-    private static long unfinished(Path target) {
+    private static long unfinishedStateTime(Path target) {
         try (IoctlFile directory = open(target)) {
             String seconds = FileCalls.getXattr(directory, UNFINISHED);
             return seconds != null && seconds.matches("\\d{1,12}") ? Long.parseLong(seconds) : Long.MAX_VALUE;
@@ -276,12 +276,12 @@ final class UndeleteCommand extends RestoringCommand {
      */
     private static void finish(Path target, boolean made) {
         try {
-            if ((made || unfinished(target) != Long.MAX_VALUE) && !removeMark(target)) {
+            if ((made || unfinishedStateTime(target) != Long.MAX_VALUE) && !removeUnfinishedAttribute(target)) {
                 // Even the owner needs read and write permission to remove the attribute.
                 int mode = (Integer) Files.getAttribute(target, "unix:mode") & Modes.PERMISSIONS;
                 Files.setAttribute(target, "unix:mode", mode | OWNER_READ_WRITE);
                 try {
-                    removeMark(target);
+                    removeUnfinishedAttribute(target);
                 } finally {
                     Files.setAttribute(target, "unix:mode", mode);
                 }
@@ -293,7 +293,7 @@ final class UndeleteCommand extends RestoringCommand {
     }
 
     /** Removes the attribute {@link #UNFINISHED}. Returns false if the directory's mode forbids that. */
-    private static boolean removeMark(Path target) throws FsException {
+    private static boolean removeUnfinishedAttribute(Path target) throws FsException {
         try (IoctlFile directory = open(target)) {
             FileCalls.removeXattr(directory, UNFINISHED);
             return true;

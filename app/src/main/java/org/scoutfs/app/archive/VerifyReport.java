@@ -71,7 +71,7 @@ final class VerifyReport {
             }
             addRounds(values, state);
         }
-        if (TapeStores.is(store)) {
+        if (TapeStores.isTapeStore(store)) {
             addOldestCartridge(values);
         }
         values.unsigned("damaged_files", damaged.size());
@@ -145,10 +145,11 @@ final class VerifyReport {
         ArchiveRecord record = record(ino);
         ReadTimes.Times when = record == null ? ReadTimes.Times.NEVER : times(record);
         DamageNotes.Note note = damaged.contains(ino) ? store.damage().get(ino) : null;
-        TapeCopy onTape = record != null && TapeStores.is(store) ? TapeCopy.of(store, record.place()) : null;
+        TapeCopy onTape =
+                record != null && TapeStores.isTapeStore(store) ? TapeCopy.of(store, record.location()) : null;
         boolean isDamaged = record != null
                         && note != null
-                        && note.place().equals(record.place().toString())
+                        && note.place().equals(record.location().toString())
                 || onTape != null && onTape.isMissing();
         String text = record == null
                 ? "no copy"
@@ -172,10 +173,10 @@ final class VerifyReport {
      * before it was written are ignored.
      */
     private ReadTimes.Times times(ArchiveRecord record) throws IOException {
-        if (TapeStores.is(store)) {
-            return new ReadTimes.Times(TapeCopy.of(store, record.place()).verifiedSeconds(), 0);
+        if (TapeStores.isTapeStore(store)) {
+            return new ReadTimes.Times(TapeCopy.of(store, record.location()).verifiedSeconds(), 0);
         }
-        return times.of(record.place()).since(record.archivedSeconds());
+        return times.of(record.location()).since(record.archivedSeconds());
     }
 
     /** Returns a file's record for the store; null if the file is gone, or the store lacks its current contents. */

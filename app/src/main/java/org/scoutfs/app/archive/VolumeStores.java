@@ -54,7 +54,7 @@ final class VolumeStores implements AutoCloseable {
 
     /** Finds a store by its name, its place or its id. */
     KnownStore find(String text) throws FsException {
-        KnownStore known = settings().called(text);
+        KnownStore known = settings().findStore(text);
         if (known == null) {
             throw new FsException(
                     Errno.ENOENT,
@@ -80,7 +80,7 @@ final class VolumeStores implements AutoCloseable {
     ArchiveSettings change(ArchiveSettings.Change change) throws FsException, IOException {
         ArchiveSettings changed = ArchiveSettings.change(volume, host.clock(), change);
         try (StoreSet stores = open(changed, PUBLISH_NANOS)) {
-            stores.publish(volume, changed, log);
+            stores.writeSettings(volume, changed, log);
         }
         return changed;
     }

@@ -168,7 +168,7 @@ final class ArchiveTour {
                 /* intervalMs= */ pollMs,
                 pollMs,
                 /* catalogMs= */ 0,
-                /* settleSeconds= */ once ? 0 : Setting.SETTLE.unset());
+                /* settleSeconds= */ once ? 0 : Setting.SETTLE.defaultValue());
         AgentStores stores = new AgentStores(
                 List.of(store.location()),
                 place -> ArchiveStore.open(NameText.path(place), host.random().nextLong()));

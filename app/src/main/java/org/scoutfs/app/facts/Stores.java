@@ -138,7 +138,7 @@ public final class Stores {
 
     Stores(List<String> names, long timeoutMs, long restMs, long bucketRestMs, Source source) {
         this.bucketRestNanos = TimeUnit.MILLISECONDS.toNanos(bucketRestMs);
-        this.names = names.stream().map(Storages::shown).distinct().toList();
+        this.names = names.stream().map(Storages::displayName).distinct().toList();
         this.timeoutMs = timeoutMs;
         this.restNanos = TimeUnit.MILLISECONDS.toNanos(restMs);
         this.source = source;

@@ -27,7 +27,7 @@ abstract class FactsCommand extends CommandWithHelp implements Callable<Integer>
     @Override
     public final Integer call() throws FsException, IOException {
         try (UserReport report = options.report(commandLine(), "ended by a signal; the list is incomplete")) {
-            report.phase(commandLine().getCommandName(), 0, true);
+            report.startPhase(commandLine().getCommandName(), 0, true);
             UserFiles.Visitor printer = new UserFiles.Visitor() {
                 @Override
                 public void file(String path, FileFacts facts, boolean changed) {

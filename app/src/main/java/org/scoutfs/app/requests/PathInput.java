@@ -79,7 +79,7 @@ public final class PathInput {
             }
             String entry =
                     utf16 ? line.toString() : NameText.decode(line.toString().getBytes(ISO_8859_1));
-            String path = nul ? entry : withoutEditorMarks(entry);
+            String path = nul ? entry : withoutBomAndCarriageReturn(entry);
             if (!path.isEmpty() && !visitor.path(path)) {
                 return false;
             }
@@ -103,7 +103,7 @@ public final class PathInput {
     }
 
     /** Strips a byte order mark and a carriage return from a line, unless a file with exactly that name exists. */
-    private static String withoutEditorMarks(String line) {
+    private static String withoutBomAndCarriageReturn(String line) {
         String plain = line.substring(line.startsWith(BYTE_ORDER_MARK) ? 1 : 0);
         plain = plain.endsWith("\r") ? plain.substring(0, plain.length() - 1) : plain;
         return plain.equals(line) || Files.exists(NameText.path(line), LinkOption.NOFOLLOW_LINKS) ? line : plain;

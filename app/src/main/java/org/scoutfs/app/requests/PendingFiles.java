@@ -68,7 +68,7 @@ final class PendingFiles implements UserFiles.Visitor {
     }
 
     void awaitAll() throws FsException {
-        report.phase(kind == IndexMark.Kind.STAGE ? "staged" : "released", paths.size(), false);
+        report.startPhase(kind == IndexMark.Kind.STAGE ? "staged" : "released", paths.size(), false);
         counting = true;
         awaitAtMost(0);
     }

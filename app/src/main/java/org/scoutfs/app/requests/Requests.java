@@ -47,7 +47,7 @@ public final class Requests implements UserFiles.Visitor {
             Requests requests = new Requests(order, argument, report);
             PendingFiles pending = wait ? new PendingFiles(requests.kind, report, host.clock(), requests::done) : null;
             requests.pending = pending;
-            report.phase("requested", 0, false);
+            report.startPhase("requested", 0, false);
             options.run(paths, new UserFiles(order, argument, requests));
             if (pending != null) {
                 pending.awaitAll();

@@ -145,7 +145,7 @@ final class UserFiles {
                     if (done == 0 && (IoctlFile.UNKNOWN.contains(e.errno()) || e.errno() == Errno.EROFS)) {
                         return false;
                     }
-                    throw explained(paths.get(done), e);
+                    throw stoppedAt(paths.get(done), e);
                 }
                 for (BulkEntry entry : answer.entries()) {
                     String path = paths.get(done++);
@@ -191,7 +191,7 @@ final class UserFiles {
                 answer = ask(file, request);
             } catch (FsException e) {
                 if (e.errno() == Errno.EAGAIN) {
-                    throw explained(top, e);
+                    throw stoppedAt(top, e);
                 }
                 visitor.failed(top, e.errno(), whyNoOrders(e.errno()));
                 return;
@@ -240,7 +240,7 @@ final class UserFiles {
                             + Amounts.longDuration(answer.limits().seconds()));
         }
         if (errno == Errno.ENOSPC || errno == Errno.EROFS) {
-            throw explained(path, new FsException(errno));
+            throw stoppedAt(path, new FsException(errno));
         }
         failed(path, errno);
     }
@@ -259,7 +259,7 @@ final class UserFiles {
                 });
     }
 
-    private static FsException explained(String path, FsException e) {
+    private static FsException stoppedAt(String path, FsException e) {
         return new FsException(e.errno(), "stopped at '" + path + "': " + whyNoOrders(e.errno()), e);
     }
 

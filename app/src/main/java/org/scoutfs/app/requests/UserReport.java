@@ -63,7 +63,7 @@ final class UserReport implements AutoCloseable {
      * @param total the expected number of files; 0 if it is not known
      * @param printing whether rows are printed as text meanwhile
      */
-    synchronized void phase(String what, long total, boolean printing) {
+    synchronized void startPhase(String what, long total, boolean printing) {
         endProgress();
         progress = progressOption.start(err, what, Progress.Unit.FILES, total, printing || json);
     }

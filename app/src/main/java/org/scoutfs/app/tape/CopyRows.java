@@ -67,14 +67,14 @@ final class CopyRows {
         TapeData data = TapeStores.data(store);
         DeadCopies notes = TapeStores.deadCopies(store);
         boolean complete = cartridge.state() != CartridgeRecord.State.UNSEEN;
-        for (int number = 1, last = data.lastArchive(cartridge); number <= last; number++) {
-            TarFile tarFile = data.archive(cartridge.label(), number);
+        for (int number = 1, last = data.lastFileNumber(cartridge); number <= last; number++) {
+            TarFile tarFile = data.tarFile(cartridge.label(), number);
             if (tarFile == null) {
                 complete = false;
                 continue;
             }
-            Set<Long> dead =
-                    notes.of(Address.of(cartridge.label(), tarFile.place(), 0).archive());
+            Set<Long> dead = notes.of(
+                    Address.of(cartridge.label(), tarFile.location(), 0).tarFileName());
             for (Member member : tarFile.members()) {
                 if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid()) {
                     out.row(row(cartridge.barcode(), number, member, !dead.contains(member.offset())));
@@ -131,7 +131,7 @@ final class CopyRows {
                     for (ArchiveStore store : stores) {
                         ArchiveRecord record = ArchiveRecord.of(ino, open, store);
                         if (record != null && record.covers(open.state())) {
-                            TapeCopy copy = TapeCopy.of(store, record.place());
+                            TapeCopy copy = TapeCopy.of(store, record.location());
                             barcodes.addAll(copy.barcodes());
                             texts.add(copy.text());
                         }

@@ -57,7 +57,7 @@ final class SelftestReport {
                 throw e;
             } finally {
                 if (reserved) {
-                    reservation.release();
+                    reservation.end();
                 }
             }
             err.println("selftest: please send us this report, with the names of your adapter and library");

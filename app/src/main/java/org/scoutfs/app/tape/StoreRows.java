@@ -163,7 +163,7 @@ final class StoreRows {
             String problem) {}
 
     private void cartridges() throws IOException {
-        Map<String, String> places = places();
+        Map<String, String> places = whereByBarcode();
         String elsewhere = library == null || !library.problem().isEmpty() ? "unknown" : "absent";
         List<Entry> entries = new ArrayList<>();
         DeadCopies dead = TapeStores.deadCopies(store);
@@ -215,7 +215,7 @@ final class StoreRows {
     }
 
     /** Returns where each cartridge is, by barcode. */
-    private Map<String, String> places() {
+    private Map<String, String> whereByBarcode() {
         Map<String, String> places = new HashMap<>();
         if (library != null) {
             library.stock().present().forEach(barcode -> places.put(barcode, "slot"));

@@ -197,8 +197,8 @@ class CatalogsTest {
         leaveFirstBehind();
         CatalogState restored = WrittenStates.catalog(two).latest();
         try (Host host = Host.system()) {
-            Handover.toRestored(host, two, restored, 78);
-            Handover.toRestored(host, one, restored, 78);
+            Handover.giveToRestored(host, two, restored, 78);
+            Handover.giveToRestored(host, one, restored, 78);
         }
         assertNewestIsUsed();
     }

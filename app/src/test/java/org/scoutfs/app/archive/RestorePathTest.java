@@ -131,9 +131,9 @@ class RestorePathTest {
         assertThat(restore("/missing").out()).contains("could not restore '").doesNotContain("0 files");
     }
 
-    private static void flip(ArchiveStore store, CopyLocation place, long at) throws IOException {
+    private static void flip(ArchiveStore store, CopyLocation location, long at) throws IOException {
         try (RandomAccessFile file =
-                new RandomAccessFile(TestStores.path(store, place).toFile(), "rw")) {
+                new RandomAccessFile(TestStores.path(store, location).toFile(), "rw")) {
             file.seek(at);
             file.write(0);
         }

@@ -86,7 +86,7 @@ public class TapeStoreStatusTest {
                     .cartridges()
                     .put(
                             barcode.equals("A1")
-                                    ? record.failed("bad\033block").atLeast(CartridgeRecord.State.SUSPECT)
+                                    ? record.failed("bad\033block").worsenedTo(CartridgeRecord.State.SUSPECT)
                                     : record);
         }
     }
@@ -155,7 +155,7 @@ public class TapeStoreStatusTest {
     @Test
     void aLossIsShownBeforeTheAgentReportsIt() throws Exception {
         CartridgeRecord record = TapeStores.data(store).cartridges().get("A1");
-        TapeStores.data(store).cartridges().put(record.atLeast(CartridgeRecord.State.LOST));
+        TapeStores.data(store).cartridges().put(record.worsenedTo(CartridgeRecord.State.LOST));
 
         assertThat(served(SOUND, 0, () -> InProcess.run("tape", "status", "-s", place.toString()))
                         .out())
@@ -179,12 +179,12 @@ public class TapeStoreStatusTest {
         TapeStores.deadCopies(store)
                 .putSum(
                         new CartridgeRecord(
-                                label, label.place(), 9000, 0, CartridgeRecord.State.OPEN, 0, 0, "", Map.of()),
+                                label, label.location(), 9000, 0, CartridgeRecord.State.OPEN, 0, 0, "", Map.of()),
                         500);
         TapeStores.data(store)
                 .cartridges()
                 .put(new CartridgeRecord(
-                        label, label.place(), 9070, 0, CartridgeRecord.State.FULL, 0, 0, "", Map.of()));
+                        label, label.location(), 9070, 0, CartridgeRecord.State.FULL, 0, 0, "", Map.of()));
 
         assertThat(InProcess.run("tape", "status", "--json", "-s", place.toString())
                         .out())

@@ -98,7 +98,7 @@ public final class Agent {
         while (!signal.isStopped() && options.isService()) {
             log.problem(
                     "the mount at " + options.path() + " has ended; waiting until the volume is mounted there again");
-            Volume again = waitForReturn();
+            Volume again = waitForRemount();
             if (again != null) {
                 log.info("the mount at " + options.path() + " is back as " + again.ident());
                 complete = work(again);
@@ -107,7 +107,7 @@ public final class Agent {
         return complete;
     }
 
-    private @Nullable Volume waitForReturn() throws InterruptedException {
+    private @Nullable Volume waitForRemount() throws InterruptedException {
         while (true) {
             signal.pause(RETURN_MS, signal::isStopped);
             if (signal.isStopped()) {

@@ -126,7 +126,8 @@ final class AgentSession implements AutoCloseable {
             for (ArchiveStore store : targets) {
                 add(staging, store, own.contains(store));
             }
-            this.recalls = new RecallWork(staging, targets, () -> secondSite || isLeader(), devices, options, threads);
+            this.recalls =
+                    new RecallWork(staging, targets, () -> secondSite || isReleasingAgent(), devices, options, threads);
             this.releases =
                     new ReleaseWork(context, new Releaser(context, recalls::isStaging, options.dryRun()), options);
             VolumeIndexes indexes = tasks.isEmpty() || !options.isService() ? null : volume.indexes();
@@ -160,7 +161,7 @@ final class AgentSession implements AutoCloseable {
      * Whether this agent is the one that releases files and serves the requests of users. That is the agent that holds
      * the lock of the first store that answers.
      */
-    private boolean isLeader() {
+    private boolean isReleasingAgent() {
         for (StoreTasks store : tasks) {
             if (store.isHeld() || !stores.isDown(store.store())) {
                 return store.isHeld() && !secondSite;
@@ -177,7 +178,7 @@ final class AgentSession implements AutoCloseable {
     boolean run(MailboxThread asked) throws FsException, IOException, InterruptedException {
         if (options.dryRun()) {
             for (StoreTasks store : tasks) {
-                store.work().archiver().show();
+                store.work().archiver().printPlan();
             }
             if (!tasks.isEmpty()) {
                 releases.release(true);
@@ -187,7 +188,7 @@ final class AgentSession implements AutoCloseable {
         boolean lostStore = reportLostStores();
         devices.start();
         if (options.once()) {
-            return once() && !lostStore;
+            return runOnce() && !lostStore;
         }
         start(asked);
         while (!threads.isEnding()) {
@@ -215,7 +216,7 @@ final class AgentSession implements AutoCloseable {
     private boolean reportLostStores() throws FsException {
         boolean lost = false;
         for (ArchiveStore store : stageOnly ? List.<ArchiveStore>of() : stores.all()) {
-            if (tasks.isEmpty() ? FormerOwners.is(volume, store) : Ownership.awaitsAdoption(volume, store)) {
+            if (tasks.isEmpty() ? FormerOwners.isFormerOwner(volume, store) : Ownership.awaitsAdoption(volume, store)) {
                 log.problem(FormerOwners.text(options.path(), store));
                 lost = true;
             }
@@ -253,7 +254,7 @@ final class AgentSession implements AutoCloseable {
             threads.loop(
                     "archive-stranded",
                     "cannot search for files without a copy",
-                    () -> isLeader() && stranded.step() ? 0 : STRANDED_MS);
+                    () -> isReleasingAgent() && stranded.step() ? 0 : STRANDED_MS);
         }
         threads.loop("archive-summary", "cannot log the summary of the agent's work", () -> {
             if (!log.summary().equals(lastSummary)) {
@@ -268,7 +269,7 @@ final class AgentSession implements AutoCloseable {
         VolumeIndexes indexes = volume.indexes();
         if (indexes != null) {
             SpaceMarks marks = new SpaceMarks(indexes, clock);
-            OfferKeeper offers = new OfferKeeper(context, marks, tasks, releases, this::isLeader, options);
+            OfferKeeper offers = new OfferKeeper(context, marks, tasks, releases, this::isReleasingAgent, options);
             new SpaceWork(context, marks, offers, options, threads).start();
         }
     }
@@ -296,12 +297,12 @@ final class AgentSession implements AutoCloseable {
     private long release() throws FsException, IOException, InterruptedException {
         long pauseMs = Math.max(options.intervalMs(), options.pollMs());
         long terms = tasks.stream().mapToLong(store -> store.work().term()).sum();
-        if (!isLeader() || terms != releasedTerms) {
+        if (!isReleasingAgent() || terms != releasedTerms) {
             releases.standBy();
             releasedTerms = terms;
         }
-        if (!isLeader()) {
-            threads.pause(pauseMs, this::isLeader);
+        if (!isReleasingAgent()) {
+            threads.pause(pauseMs, this::isReleasingAgent);
             return 0;
         }
         try {
@@ -360,7 +361,7 @@ final class AgentSession implements AutoCloseable {
         devices.saveCatalogs(late);
     }
 
-    private boolean once() throws FsException, IOException, InterruptedException {
+    private boolean runOnce() throws FsException, IOException, InterruptedException {
         withEachReport(StoreReport::keepPrivate);
         SingleRun run = new SingleRun(context, options, threads, devices, tasks);
         boolean archived;
@@ -373,7 +374,7 @@ final class AgentSession implements AutoCloseable {
         while (!tasks.isEmpty() && !threads.isEnding() && stranded.step()) {
             // Each step searches a batch of files.
         }
-        boolean staged = recalls.once();
+        boolean staged = recalls.runOnce();
         archived &= run.saveStatesOnDevices();
         threads.requireAlive();
         withEachReport(StoreReport::save);

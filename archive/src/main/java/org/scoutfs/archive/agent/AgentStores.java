@@ -152,10 +152,10 @@ public final class AgentStores {
      * settings does not.
      */
     boolean needNewSession(ArchiveSettings latest) {
-        return !essence(latest).equals(essence(seen));
+        return !sessionRelevantPart(latest).equals(sessionRelevantPart(seen));
     }
 
-    private ArchiveSettings essence(ArchiveSettings settings) {
+    private ArchiveSettings sessionRelevantPart(ArchiveSettings settings) {
         return new ArchiveSettings(
                 settings.stores().stream()
                         .map(store -> namedIds.contains(store.id()) ? store.withPlace("") : store)
@@ -173,14 +173,14 @@ public final class AgentStores {
         host.threads().platform("archive-missing", () -> {
             try {
                 threads.pause(FIRST_MISSING_MS);
-                while (!threads.isEnding() && !opens(store, devices)) {
+                while (!threads.isEnding() && !canOpen(store, devices)) {
                     threads.pause(MISSING_MS);
                 }
                 long start = host.clock().nanoTime();
                 if (!threads.isEnding()) {
                     // Measure how long the store takes to open, so that the next session waits long enough. The wait is
                     // limited, because programs wait for that session and the store may hang again.
-                    boolean _ = opens(store, devices);
+                    boolean _ = canOpen(store, devices);
                     openNanos = Math.clamp(2 * (host.clock().nanoTime() - start), SERVICE_OPEN_NANOS, 3 * OPEN_NANOS);
                     threads.renew();
                 }
@@ -190,7 +190,7 @@ public final class AgentStores {
         });
     }
 
-    private boolean opens(StoreSet.Missing store, Devices.Factory devices) {
+    private boolean canOpen(StoreSet.Missing store, Devices.Factory devices) {
         try (ArchiveStore _ = store.open(checked(devices))) {
             return true;
         } catch (IOException e) {

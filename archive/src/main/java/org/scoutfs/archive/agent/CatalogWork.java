@@ -39,7 +39,7 @@ final class CatalogWork implements AutoCloseable {
     private final AgentLog log;
     private final Catalog catalog;
     private final BusyNames busyNames;
-    private final ReentrantLock turning = new ReentrantLock();
+    private final ReentrantLock updateLock = new ReentrantLock();
     private @Nullable CommittedChanges changes;
     private volatile @Nullable CatalogKeeper keeper;
 
@@ -93,12 +93,12 @@ final class CatalogWork implements AutoCloseable {
      * @param until cancels the update when it returns true
      * @return whether the catalog is up to date
      */
-    boolean turn(Flush flush, BooleanSupplier until) throws InterruptedException {
-        turning.lock();
+    boolean addState(Flush flush, BooleanSupplier until) throws InterruptedException {
+        updateLock.lock();
         try {
             stop = until;
             if (!work.isHeld() || term != work.term()) {
-                forget();
+                closeKeeper();
             }
             if (!work.isHeld()) {
                 return false;
@@ -106,21 +106,23 @@ final class CatalogWork implements AutoCloseable {
             boolean current = update(flush);
             if (current) {
                 lastProblem = "";
-                log.troubles().storeWorks(store.id(), TASK);
+                log.troubles().clearStoreFailure(store.id(), TASK);
             }
             return current;
         } catch (IOException | FsException e) {
-            forget();
+            closeKeeper();
             if (!until.getAsBoolean()) {
                 failed(e);
             }
             return false;
         } finally {
-            turning.unlock();
+            updateLock.unlock();
         }
     }
 
-    /** Merges segments if the latest state consists of many. This may take long; {@link #turn} can run meanwhile. */
+    /**
+     * Merges segments if the latest state consists of many. This may take long; {@link #addState} can run meanwhile.
+     */
     void merge() {
         CatalogKeeper kept = keeper;
         try {
@@ -138,7 +140,7 @@ final class CatalogWork implements AutoCloseable {
         if (!volume.isAlive()) {
             return;
         }
-        log.troubles().storeFails(store.id(), TASK, "its catalog of names is not up to date: " + why);
+        log.troubles().reportStoreFailure(store.id(), TASK, "its catalog of names is not up to date: " + why);
         if (!why.equals(lastProblem)) {
             lastProblem = why;
             log.problem("the catalog of names in " + store.location() + " is not up to date, will try again: " + why);
@@ -174,7 +176,7 @@ final class CatalogWork implements AutoCloseable {
             status = status(kept.publish(), kept.costs());
             if (complete) {
                 rebuild = false;
-                catalog.rebuilt();
+                catalog.clearRebuildRequest();
                 store.damage().remove(DamageNotes.CATALOG);
                 log.info("wrote a complete new state of the catalog in " + store.location());
             }
@@ -221,7 +223,7 @@ final class CatalogWork implements AutoCloseable {
         return kept;
     }
 
-    private void forget() {
+    private void closeKeeper() {
         CatalogKeeper kept = keeper;
         CommittedChanges opened = changes;
         keeper = null;
@@ -235,14 +237,16 @@ final class CatalogWork implements AutoCloseable {
         }
     }
 
-    /** Closes the catalog, unless {@link #turn} is still running. A thread that hangs there ends with the process. */
+    /**
+     * Closes the catalog, unless {@link #addState} is still running. A thread that hangs there ends with the process.
+     */
     @Override
     public void close() {
-        if (turning.tryLock()) {
+        if (updateLock.tryLock()) {
             try {
-                forget();
+                closeKeeper();
             } finally {
-                turning.unlock();
+                updateLock.unlock();
             }
         }
     }

@@ -43,7 +43,7 @@ final class MoverWork implements Mover.Jobs {
     }
 
     void start() {
-        threads.loop("archive-move", "cannot take over work from the agents of other hosts", mover::turn, mover::isDue);
+        threads.loop("archive-move", "cannot take over work from the agents of other hosts", mover::poll, mover::isDue);
     }
 
     /**

@@ -49,7 +49,7 @@ final class OfferKeeper {
     private final long timeoutSeconds;
     private final Map<StoreTasks, RenewedMark> archivers = new LinkedHashMap<>();
 
-    /** Whether this agent was the one that releases when {@link #keep} last ran. */
+    /** Whether this agent was the one that releases when {@link #updateOffer} last ran. */
     private volatile boolean led;
 
     private long progress;
@@ -110,7 +110,7 @@ final class OfferKeeper {
     }
 
     /** Creates, updates or withdraws the offer as needed. Returns whether the volume has an offer afterwards. */
-    boolean keep(@Nullable SpaceOffer present) throws FsException {
+    boolean updateOffer(@Nullable SpaceOffer present) throws FsException {
         boolean leader = leads.getAsBoolean();
         boolean begins = leader && !led;
         for (Map.Entry<StoreTasks, RenewedMark> store : archivers.entrySet()) {

@@ -27,7 +27,7 @@ import org.scoutfs.host.HostClock;
  */
 final class RecallWork implements AutoCloseable {
     /** While a program waits, the poll interval is divided by at least this factor. */
-    private static final int BUSY = 10;
+    private static final int BUSY_POLL_FACTOR = 10;
 
     private static final long QUEUE_MS = 1000;
     private static final String REQUESTS_FAIL = "cannot serve the stage requests of users";
@@ -91,9 +91,9 @@ final class RecallWork implements AutoCloseable {
         this.leads = leads;
         this.lockKnownUntilNanos = clock.nanoTime();
         this.pauseMs = options.pollMs();
-        RecallQueue.Capacity places = new RecallQueue.Capacity(options.stages(), Math.max(1, options.stages() / 2));
-        this.stages = threads.workers("archive-stage", places.threads(stores));
-        this.queue = new RecallQueue(staging, stages, places, devices.lane());
+        RecallQueue.Capacity capacity = new RecallQueue.Capacity(options.stages(), Math.max(1, options.stages() / 2));
+        this.stages = threads.workers("archive-stage", capacity.threads(stores));
+        this.queue = new RecallQueue(staging, stages, capacity, devices.lane());
         this.programs = new ProgramRecalls(queue, options.recalls());
         this.requests = new RequestedRecalls(queue, this::servesRequests);
     }
@@ -118,7 +118,7 @@ final class RecallWork implements AutoCloseable {
      * Serves all stage requests, and serves programs until none is waiting. Returns whether all files that were asked
      * for are staged.
      */
-    boolean once() throws FsException, InterruptedException {
+    boolean runOnce() throws FsException, InterruptedException {
         AtomicBoolean drained = new AtomicBoolean();
         AtomicBoolean complete = new AtomicBoolean();
         long putOff = log.get(AgentCount.STAGES_PUT_OFF);
@@ -165,8 +165,8 @@ final class RecallWork implements AutoCloseable {
      * waits for a poll about a fifth of the time that it has worked.
      */
     private long servePrograms() throws FsException {
-        long max = Math.max(1, programs.serve() > 0 ? options.pollMs() / BUSY : options.pollMs());
-        long turnsNow = programs.turns();
+        long max = Math.max(1, programs.serve() > 0 ? options.pollMs() / BUSY_POLL_FACTOR : options.pollMs());
+        long turnsNow = programs.activityCount();
         pauseMs = turnsNow != turns ? 1 : Math.min(max, pauseMs + 1 + pauseMs / 5);
         turns = turnsNow;
         return pauseMs;

@@ -83,7 +83,7 @@ final class ReleaseWork {
         this.log = context.log();
         this.stop = context.stop();
         this.pressure = context.pressure();
-        this.aged = new AgedFiles(releaser, clock, policy.afterSeconds(), AgedFiles.ROOM);
+        this.aged = new AgedFiles(releaser, clock, policy.afterSeconds(), AgedFiles.MAX_REMEMBERED);
         this.walk = releaser.walk();
         RuleBook book = releaser.statuses().book();
         this.indexed = book == null
@@ -115,13 +115,13 @@ final class ReleaseWork {
             return false;
         }
         nextReviewNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.intervalMs());
-        return indexed.review.turn();
+        return indexed.review.reviewChanges();
     }
 
     /** Drops the review's progress in memory, because another agent may be the one that releases. */
     void standBy() {
         if (indexed != null) {
-            indexed.review.forget();
+            indexed.review.reset();
         }
     }
 
@@ -177,7 +177,7 @@ final class ReleaseWork {
             if (excess > 0 && (all || demanded || isDue(nextSpaceNanos))) {
                 excess -= releaseForSpace(space, excess);
             }
-            pressure.fallsShort(fellShort ? excess : 0, space.totalBytes());
+            pressure.noteShortfall(fellShort ? excess : 0, space.totalBytes());
         } finally {
             commit(before);
         }
@@ -198,7 +198,7 @@ final class ReleaseWork {
         return clock.nanoTime() - nanos >= 0;
     }
 
-    private boolean goesOn(long startNanos, boolean all) {
+    private boolean shouldContinue(long startNanos, boolean all) {
         return !stop.getAsBoolean() && (all || !isDue(startNanos + TURN_NANOS));
     }
 
@@ -209,7 +209,7 @@ final class ReleaseWork {
             requests.poll();
         }
         if (requests.isInRound()) {
-            while (requests.isInRound() && goesOn(start, all)) {
+            while (requests.isInRound() && shouldContinue(start, all)) {
                 requests.serve();
             }
             long now = clock.nanoTime();
@@ -235,7 +235,7 @@ final class ReleaseWork {
             }
             index.online.beginRound();
         }
-        while (index.online.isInRound() && goesOn(start, all)) {
+        while (index.online.isInRound() && shouldContinue(start, all)) {
             index.online.releaseAged();
             log.progress("released " + Counted.of(log.get(AgentCount.FILES_RELEASED), "file"));
         }

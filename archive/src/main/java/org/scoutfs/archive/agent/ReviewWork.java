@@ -48,7 +48,7 @@ final class ReviewWork {
      *
      * @return whether the review found files that now have to be copied into a store
      */
-    boolean turn() throws FsException {
+    boolean reviewChanges() throws FsException {
         Reviewer running = reviewer == null ? begin() : reviewer;
         reviewer = null;
         behind = false;
@@ -57,8 +57,8 @@ final class ReviewWork {
         boolean more;
         do {
             more = running.step();
-        } while (more && goesOn(start));
-        while (goesOn(start) && !pressure.isUrgent() && running.count()) {
+        } while (more && shouldContinue(start));
+        while (shouldContinue(start) && !pressure.isUrgent() && running.count()) {
             // Counting makes no room, so it gets only the rest of the turn.
         }
         if (options.once()) {
@@ -70,7 +70,7 @@ final class ReviewWork {
         return running.dueFiles() != due;
     }
 
-    private boolean goesOn(long startNanos) {
+    private boolean shouldContinue(long startNanos) {
         return !stop.getAsBoolean() && (options.once() || clock.nanoTime() - startNanos < TURN_NANOS);
     }
 
@@ -91,7 +91,7 @@ final class ReviewWork {
     }
 
     /** Drops the running review, because another agent may have reviewed meanwhile. */
-    void forget() {
+    void reset() {
         reviewer = null;
         behind = false;
     }

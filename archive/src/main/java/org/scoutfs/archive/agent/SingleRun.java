@@ -109,14 +109,14 @@ final class SingleRun {
             boolean indexed = awaitIndex(store);
             if (devices.has(store.store()) && options.catalogMs() > 0) {
                 // Write a state first, because each medium that fills up in this run needs one.
-                store.catalog().turn(() -> {}, threads::isEnding);
+                store.catalog().addState(() -> {}, threads::isEnding);
             }
             left.put(store, store.pass(true));
             return indexed;
         });
         step(all, store -> {
             boolean current = options.catalogMs() == 0
-                    || store.catalog().turn(() -> left.put(store, store.pass(true)), threads::isEnding);
+                    || store.catalog().addState(() -> left.put(store, store.pass(true)), threads::isEnding);
             store.catalog().merge();
             store.work().history().confirmPosition(true);
             return current && left.getOrDefault(store, 0L) == 0;
@@ -161,7 +161,7 @@ final class SingleRun {
         for (StoreTasks store : options.catalogMs() > 0 ? all : List.<StoreTasks>of()) {
             if (devices.has(store.store())) {
                 volume.sync();
-                saved &= store.catalog().turn(() -> {}, threads::isEnding);
+                saved &= store.catalog().addState(() -> {}, threads::isEnding);
             }
         }
         return devices.awaitCatalogs() && saved;

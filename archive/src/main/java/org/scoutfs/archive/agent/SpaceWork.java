@@ -57,10 +57,10 @@ final class SpaceWork {
     }
 
     void start() {
-        threads.loop("archive-space", "cannot check whether programs wait for free space", this::turn, offers::isDue);
+        threads.loop("archive-space", "cannot check whether programs wait for free space", this::poll, offers::isDue);
     }
 
-    private long turn() throws FsException {
+    private long poll() throws FsException {
         SpaceMarks.View view = marks.read();
         boolean demanded = pressure.isDemanded();
         boolean urgent = pressure.isUrgent();
@@ -68,7 +68,7 @@ final class SpaceWork {
         if (demanded != pressure.isDemanded() || urgent != pressure.isUrgent()) {
             threads.wake();
         }
-        boolean offered = offers.keep(view.offer());
+        boolean offered = offers.updateOffer(view.offer());
         demand.update(offered ? pressure.ownDemand().text() : "");
         if (pressure.isUrgent() && clock.nanoTime() - committedNanos >= COMMIT_NANOS) {
             context.volume().sync();

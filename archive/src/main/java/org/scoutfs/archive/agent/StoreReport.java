@@ -91,9 +91,11 @@ final class StoreReport {
         try {
             boolean archives = work != null && work.isHeld();
             StorePosition own = work != null && archives ? work.history().position() : null;
-            String rest =
-                    cold() + more.get() + log.countLines() + log.troubles().lines(id -> id == store.id());
-            String essence = archives + (own == null ? "" : own.seq() + " " + own.left()) + rest
+            String rest = coldObjectLines()
+                    + more.get()
+                    + log.countLines()
+                    + log.troubles().lines(id -> id == store.id());
+            String essence = archives + (own == null ? "" : own.seq() + " " + own.unarchivedFiles()) + rest
                     + store.links().up().movedBytes() + " "
                     + store.links().down().movedBytes();
             // Rates that only decay are no reason to write.
@@ -141,19 +143,19 @@ final class StoreReport {
                 archives,
                 options.once(),
                 Long.toUnsignedString(position.seq()),
-                position.left(),
-                AgentStatuses.KNOWS,
+                position.unarchivedFiles(),
+                AgentStatuses.STORE_VERSION_LINE,
                 ArchiveStore.VERSION,
                 AgentStatuses.KEEPS_CATALOG,
                 work != null && options.catalogMs() > 0);
     }
 
     /** Returns the status lines about objects that are being restored from cold storage; empty if there are none. */
-    private String cold() {
+    private String coldObjectLines() {
         long count = 0;
         long since = Long.MAX_VALUE;
         long about = 0;
-        for (ColdObjectException object : store.storage().awaited()) {
+        for (ColdObjectException object : store.storage().pendingRestores()) {
             count++;
             since = Math.min(since, object.sinceSeconds());
             about = Math.max(about, object.aboutSeconds());

@@ -46,7 +46,7 @@ final class StoreTasks {
      * Held during a pass of the archiver. It is needed because the last pass runs on a different thread than the
      * earlier ones.
      */
-    private final ReentrantLock passing = new ReentrantLock();
+    private final ReentrantLock passLock = new ReentrantLock();
 
     /**
      * The number of times that a catalog has asked for a pass that completes the packs. {@code flushesDone} counts the
@@ -177,18 +177,18 @@ final class StoreTasks {
 
     /** Runs {@link StoreWork#pass}, after any other pass for this store has ended. */
     long pass(boolean flush) throws FsException, IOException, InterruptedException {
-        passing.lock();
+        passLock.lock();
         try {
             return work.pass(flush);
         } finally {
-            passing.unlock();
+            passLock.unlock();
         }
     }
 
     private long keepCatalog(List<StoreTasks> all) throws InterruptedException {
         threads.pause(options.catalogMs(), this::isHeld);
         if (!threads.isEnding()) {
-            catalog.turn(() -> awaitFlush(all), threads::isEnding);
+            catalog.addState(() -> awaitFlush(all), threads::isEnding);
             mergeDue = true;
             threads.wake();
         }
@@ -216,7 +216,7 @@ final class StoreTasks {
 
     /** Completes the open packs in a last, short pass. This is the first step of an orderly stop. */
     void lastPass() throws FsException, IOException, InterruptedException {
-        passing.lock();
+        passLock.lock();
         try {
             long start = context.clock().nanoTime();
             copiesStop = () -> context.clock().nanoTime() - start >= LAST_COPIES_NANOS;
@@ -224,7 +224,7 @@ final class StoreTasks {
                 work.archiver().pass(true);
             }
         } finally {
-            passing.unlock();
+            passLock.unlock();
         }
     }
 
@@ -233,7 +233,7 @@ final class StoreTasks {
      * second step of an orderly stop.
      */
     boolean lastState(BooleanSupplier late) throws FsException, IOException, InterruptedException {
-        boolean current = options.catalogMs() == 0 || catalog.turn(this::lastPass, late);
+        boolean current = options.catalogMs() == 0 || catalog.addState(this::lastPass, late);
         work.history().confirmPosition(true);
         return current;
     }
@@ -246,7 +246,7 @@ final class StoreTasks {
 
     /** Waits for the running pass to end, and then unlocks the store. It blocks if the store hangs. */
     void close() throws InterruptedException {
-        passing.lock();
+        passLock.lock();
         try {
             recordLastBatch();
         } finally {
@@ -254,7 +254,7 @@ final class StoreTasks {
                 catalog.close();
                 work.close();
             } finally {
-                passing.unlock();
+                passLock.unlock();
             }
         }
     }

@@ -170,7 +170,7 @@ final class StoreWork implements AutoCloseable {
     private void begin() throws FsException, IOException {
         archiver.close();
         term.incrementAndGet();
-        store.layout().forget();
+        store.layout().dropCaches();
         String broken;
         try {
             broken = history.begin();
@@ -256,13 +256,13 @@ final class StoreWork implements AutoCloseable {
 
     void succeeded() {
         failing = false;
-        log.troubles().storeWorks(store.id(), TASK);
+        log.troubles().clearStoreFailure(store.id(), TASK);
     }
 
     /** Notes that the store has failed. The next pass finds out whether it works again. Thread-safe. */
     void failed(IOException why) {
         failing = true;
-        log.troubles().storeFails(store.id(), TASK, Reason.of(why));
+        log.troubles().reportStoreFailure(store.id(), TASK, Reason.of(why));
     }
 
     /**

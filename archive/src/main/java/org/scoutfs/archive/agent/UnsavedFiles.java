@@ -39,7 +39,7 @@ final class UnsavedFiles {
     private final Set<Long> changed = new LinkedHashSet<>();
 
     /** The files that have no copy in the store at all, not even an interim copy. */
-    private final Map<Long, CatalogInode> unfilled = new HashMap<>();
+    private final Map<Long, CatalogInode> withoutCopy = new HashMap<>();
 
     private final Set<CatalogRecord> entries = new TreeSet<>(CatalogRecord.ORDER);
     private long bytes;
@@ -74,7 +74,7 @@ final class UnsavedFiles {
         long ino = record.ino();
         InodeItem item = inode.item();
         changed.remove(ino);
-        unfilled.remove(ino);
+        withoutCopy.remove(ino);
         if (!Modes.isRegular(item.mode()) || item.size() == 0 || item.nlink() == 0) {
             return;
         }
@@ -86,8 +86,8 @@ final class UnsavedFiles {
             if (watched.contains(ino)) {
                 filled.add(ino);
             }
-        } else if (unfilled.size() < MAX_FILES && fits(record)) {
-            unfilled.put(ino, inode);
+        } else if (withoutCopy.size() < MAX_FILES && fits(record)) {
+            withoutCopy.put(ino, inode);
         }
     }
 
@@ -97,8 +97,8 @@ final class UnsavedFiles {
 
     /** Adds interim copies to the state for names whose files are replaced all the time. */
     void saveBusyNames(CatalogKeeper state) throws FsException, IOException {
-        names.filled(filled);
-        if (unfilled.isEmpty()) {
+        names.stopWatching(filled);
+        if (withoutCopy.isEmpty()) {
             return;
         }
         // The entries are sorted by position, so the newer entry of a replaced name comes last and wins.
@@ -106,14 +106,14 @@ final class UnsavedFiles {
         for (CatalogRecord record : entries) {
             for (CatalogEntries.Entry entry :
                     CatalogEntries.decode(record.value()).entries()) {
-                if (unfilled.containsKey(entry.ino())) {
+                if (withoutCopy.containsKey(entry.ino())) {
                     inos.put(new BusyNames.Name(record.ino(), NameText.decode(entry.name())), entry.ino());
                 }
             }
         }
         for (Map.Entry<BusyNames.Name, Long> name : inos.entrySet()) {
             long ino = name.getValue();
-            CatalogInode saved = names.unfilled(name.getKey(), ino, Objects.requireNonNull(unfilled.get(ino)));
+            CatalogInode saved = names.saveIfBusy(name.getKey(), ino, Objects.requireNonNull(withoutCopy.get(ino)));
             if (saved != null) {
                 state.replace(new CatalogRecord(ino, CatalogRecord.Kind.INODE, 0, saved.encode()));
             }

@@ -81,7 +81,7 @@ public final class AgentQuestions {
             } catch (FsException e) {
                 if (e.errno() == Errno.EAGAIN) {
                     lastWell = clock.nanoTime();
-                } else if (mayPass(e.errno(), asked) && clock.nanoTime() - lastWell < RESTART_NANOS) {
+                } else if (isRetryable(e.errno(), asked) && clock.nanoTime() - lastWell < RESTART_NANOS) {
                     asked = false;
                 } else {
                     throw explained(e);
@@ -95,7 +95,7 @@ public final class AgentQuestions {
      * Whether an error may come from a restart, so that asking again can help. A restarted daemon fails calls in flight
      * with EIO, and has lost its questions and its agent.
      */
-    private boolean mayPass(Errno errno, boolean asked) {
+    private boolean isRetryable(Errno errno, boolean asked) {
         return errno == Errno.ENOENT && asked || (errno == Errno.EIO || errno == Errno.ENXIO) && agentSeen;
     }
 

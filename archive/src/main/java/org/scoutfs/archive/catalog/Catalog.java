@@ -93,7 +93,8 @@ public final class Catalog {
         boolean wentBack = before.number() != next.number() && Long.compareUnsigned(next.seq(), before.seq()) < 0;
         return !wentBack
                 && (history == null
-                        || !history.equals(StoreHistory.DAMAGED) && history.isSame(before.number(), next.number()));
+                        || !history.equals(StoreHistory.DAMAGED)
+                                && history.inSameHistory(before.number(), next.number()));
     }
 
     /** Returns the latest state, or null if there is none yet. */
@@ -123,7 +124,7 @@ public final class Catalog {
     }
 
     /** Withdraws the request for a rebuild. Call it once the complete state has been written. */
-    public void rebuilt() throws IOException {
+    public void clearRebuildRequest() throws IOException {
         storage.delete(List.of(REBUILD));
     }
 
@@ -133,16 +134,16 @@ public final class Catalog {
      *
      * @throws org.scoutfs.archive.store.DamagedObjectException if the state was pruned
      */
-    public CatalogState renew(CatalogState state) throws IOException {
-        return states.renew(state, clock.wallTime().seconds());
+    public CatalogState republish(CatalogState state) throws IOException {
+        return states.republish(state, clock.wallTime().seconds());
     }
 
     /**
-     * Publishes a state again like {@link #renew}, but keeps its original time, because it may be older than the
+     * Publishes a state again like {@link #republish}, but keeps its original time, because it may be older than the
      * volume.
      */
-    public CatalogState renewWithItsTime(CatalogState state) throws IOException {
-        return states.renew(state, state.unixSeconds());
+    public CatalogState republishWithItsTime(CatalogState state) throws IOException {
+        return states.republish(state, state.unixSeconds());
     }
 
     /**

@@ -123,9 +123,9 @@ public final class CatalogKeeper implements AutoCloseable {
             for (int i = 0; i < READS; i++) {
                 readSeconds = clock.wallTime().seconds();
                 CatalogUpdate to = update;
-                CommittedCatalog.Progress progress = changes.read(seq, record -> take(to, record));
+                CommittedCatalog.Progress progress = changes.read(seq, record -> addRecord(to, record));
                 if (Long.compareUnsigned(progress.seq(), seq) < 0) {
-                    update = beginAnew();
+                    update = beginWithoutBase();
                     continue;
                 }
                 seq = progress.seq();
@@ -135,7 +135,7 @@ public final class CatalogKeeper implements AutoCloseable {
             }
             return Read.INCOMPLETE;
         } finally {
-            count(start);
+            updateCosts(start);
         }
     }
 
@@ -150,11 +150,11 @@ public final class CatalogKeeper implements AutoCloseable {
         try {
             return publish(Objects.requireNonNull(open), readSeconds);
         } finally {
-            count(start);
+            updateCosts(start);
         }
     }
 
-    private void count(long startNanos) {
+    private void updateCosts(long startNanos) {
         nanos += clock.nanoTime() - startNanos;
         costs = new Costs(states, records, same, catalog.writtenBytes(), nanos);
     }
@@ -219,7 +219,7 @@ public final class CatalogKeeper implements AutoCloseable {
      * Starts an update without a base, because the volume was set back. Inode numbers that were assigned since then
      * mean other files now, so the earlier states cannot be used.
      */
-    private CatalogUpdate beginAnew() throws IOException {
+    private CatalogUpdate beginWithoutBase() throws IOException {
         close();
         digests.clear();
         changed = true;
@@ -228,7 +228,7 @@ public final class CatalogKeeper implements AutoCloseable {
         return open;
     }
 
-    private void take(CatalogUpdate update, CatalogRecord record) throws FsException, IOException {
+    private void addRecord(CatalogUpdate update, CatalogRecord record) throws FsException, IOException {
         if (record.kind() == Kind.VOLUME && record.part() == 0) {
             // Each commit changes the super block, so that alone is no reason for a new state.
             superBlock = record;

@@ -34,7 +34,7 @@ final class CatalogMerger {
     @Nullable
     Merged merge(CatalogState state) throws FsException, IOException {
         List<Segment> all = states.segments(state);
-        int due = RULE.due(all);
+        int due = RULE.segmentsToMerge(all);
         if (due == 0) {
             return null;
         }

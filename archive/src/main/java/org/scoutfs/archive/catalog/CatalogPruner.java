@@ -154,13 +154,15 @@ public final class CatalogPruner {
     public Pruned removeSegments() throws IOException {
         Set<String> named;
         try {
-            named = states.named(kept().stream().map(Retention.Stored::state).toList()).stream()
+            named = states
+                    .segmentsOf(kept().stream().map(Retention.Stored::state).toList())
+                    .stream()
                     .map(Segment::name)
                     .collect(Collectors.toSet());
         } catch (ObjectException e) {
             return new Pruned(removed, List.of(), 0);
         }
-        List<ObjectStorage.Info> others = segments.others(named, now - Retention.DAY);
+        List<ObjectStorage.Info> others = segments.unreferenced(named, now - Retention.DAY);
         List<String> names = others.stream().map(ObjectStorage.Info::name).toList();
         if (!dryRun && !names.isEmpty()) {
             segments.delete(names);

@@ -11,7 +11,7 @@ record MergeRule(int similar) {
     private static final long SMALLEST = 16 << 10;
 
     /** Returns how many of the newest segments to merge; 0 if no merge is due. */
-    int due(List<Segment> newestFirst) {
+    int segmentsToMerge(List<Segment> newestFirst) {
         int due = 0;
         int largest = -1;
         int from = 0;

@@ -121,10 +121,12 @@ public final class PathHistory {
 
         /** Whether the path was the same in all states between this one and another one. */
         boolean isUnchanged(Resolved other) {
-            return found == other.found && isSamePlace(other) && (complete ? isSameInode(other) : hadNoNewName(other));
+            return found == other.found
+                    && hasSameEntries(other)
+                    && (complete ? isSameInode(other) : hadNoNewName(other));
         }
 
-        private boolean isSamePlace(Resolved other) {
+        private boolean hasSameEntries(Resolved other) {
             if (entries.size() != other.entries.size()) {
                 return false;
             }

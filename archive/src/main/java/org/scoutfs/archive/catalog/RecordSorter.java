@@ -58,7 +58,7 @@ final class RecordSorter implements AutoCloseable {
         recent = new ArrayList<>();
         recentBytes = 0;
         List<Run> all = new ArrayList<>(runs);
-        int due = RULE.due(all.stream().map(Run::segment).toList());
+        int due = RULE.segmentsToMerge(all.stream().map(Run::segment).toList());
         if (due > 0) {
             List<Run> merged = all.subList(0, due);
             Run one = write(new MergedCursor(cursors(merged)));

@@ -12,9 +12,9 @@ import org.scoutfs.catalog.CatalogRecord;
  * thread-safe.
  */
 final class RunDigests {
-    private static final int PLACES = 1 << 20;
+    private static final int SLOTS = 1 << 20;
 
-    private final long[] digests = new long[2 * PLACES];
+    private final long[] digests = new long[2 * SLOTS];
 
     /** Whether a record is unchanged since the last call for its key. Remembers the record for the next call. */
     boolean isSame(CatalogRecord record) {
@@ -27,16 +27,16 @@ final class RunDigests {
         ByteBuffer digest = ByteBuffer.wrap(sha256.digest(record.value()));
         long first = digest.getLong();
         long second = digest.getLong();
-        int place = 2 * placeOf(record);
+        int place = 2 * slotOf(record);
         boolean same = digests[place] == first && digests[place + 1] == second;
         digests[place] = first;
         digests[place + 1] = second;
         return same;
     }
 
-    private static int placeOf(CatalogRecord record) {
+    private static int slotOf(CatalogRecord record) {
         long mixed = (record.ino() * 31 + record.part()) * 0x9e3779b97f4a7c15L;
-        return (int) (mixed >>> 44) & PLACES - 1;
+        return (int) (mixed >>> 44) & SLOTS - 1;
     }
 
     void clear() {

@@ -14,7 +14,7 @@ final class SegmentCursor implements RecordCursor {
     private static final int FIRST_READ = 256 << 10;
 
     private final SegmentReader segment;
-    private final int mostAtOnce;
+    private final int maxReadAhead;
     private int ahead = FIRST_READ;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private long chunkAt;
@@ -30,7 +30,7 @@ final class SegmentCursor implements RecordCursor {
      */
     SegmentCursor(SegmentReader segment, int mostAtOnce, CatalogRecord from) throws IOException {
         this.segment = segment;
-        this.mostAtOnce = Math.max(FIRST_READ, mostAtOnce);
+        this.maxReadAhead = Math.max(FIRST_READ, mostAtOnce);
         this.nextBlock = from.ino() == 0 ? 0 : segment.find(from);
         readBlock();
         seek(from);
@@ -104,7 +104,7 @@ final class SegmentCursor implements RecordCursor {
         if (position < chunkAt || position + length > chunkAt + chunk.limit()) {
             chunk = segment.read(position, (int) Math.min(left, Math.max(length, ahead)));
             chunkAt = position;
-            ahead = Math.min(2 * ahead, mostAtOnce);
+            ahead = Math.min(2 * ahead, maxReadAhead);
         }
         return chunk.slice((int) (position - chunkAt), length);
     }

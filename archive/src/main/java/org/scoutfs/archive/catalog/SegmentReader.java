@@ -96,7 +96,7 @@ final class SegmentReader {
         return cache.get(segment.id(), position, () -> unpack(read(position, length), position));
     }
 
-    private BlockExtent placeOf(CatalogRecord key) throws IOException {
+    private BlockExtent blockOf(CatalogRecord key) throws IOException {
         BlockExtent place = new BlockExtent(trailer.root(), trailer.rootLength());
         for (int level = trailer.rootLevel(); level > 0; level--) {
             List<CatalogRecord> entries = block(place);
@@ -112,13 +112,13 @@ final class SegmentReader {
      * keys.
      */
     long find(CatalogRecord key) throws IOException {
-        return placeOf(key).position;
+        return blockOf(key).position;
     }
 
     /** Returns the record with this key, or null if the segment has none. */
     @Nullable
     CatalogRecord get(CatalogRecord key) throws IOException {
-        List<CatalogRecord> records = block(placeOf(key));
+        List<CatalogRecord> records = block(blockOf(key));
         int at = ListCursor.find(records, key);
         return at < records.size() && RecordKeys.compare(records.get(at), key) == 0 ? records.get(at) : null;
     }

@@ -18,7 +18,7 @@ final class SegmentWriter {
     static final int BLOCK_BYTES = 128 << 10;
 
     /** The length of the value that locates a block: offset u64, length u32. */
-    static final int PLACE_BYTES = 12;
+    static final int EXTENT_BYTES = 12;
 
     /** Receives the bytes of a segment in order. */
     @FunctionalInterface
@@ -57,7 +57,7 @@ final class SegmentWriter {
     }
 
     /** Returns an upper bound for the length of a segment, given the uncompressed size of its records. */
-    static long bound(long unpacked) {
+    static long maxBytes(long unpacked) {
         return unpacked + unpacked / 64 + BLOCK_BYTES;
     }
 
@@ -93,7 +93,7 @@ final class SegmentWriter {
         Level from = levels.get(level);
         byte[] block = PackedBlock.pack(from.records, level, effort, id, position);
         sink.write(ByteBuffer.wrap(block));
-        byte[] place = new byte[PLACE_BYTES];
+        byte[] place = new byte[EXTENT_BYTES];
         Le.put64(MemorySegment.ofArray(place), 0, position);
         Le.put32(MemorySegment.ofArray(place), Long.BYTES, block.length);
         position += block.length;

@@ -10,7 +10,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 
 /** Encodes and decodes the object of a state: lines of text, which the package page describes. */
 final class StateText {
-    private static final String MARK = "scoutfs-catalog-state ";
+    private static final String MAGIC = "scoutfs-catalog-state ";
     private static final String VERSION = "1";
     private static final String CHECKSUM = "crc32c ";
     private static final int CHECKSUM_BYTES = CHECKSUM.length() + 8 + 1;
@@ -19,7 +19,7 @@ final class StateText {
 
     static byte[] encode(CatalogState state, List<Segment> newestFirst) {
         HexFormat hex = HexFormat.of();
-        StringBuilder text = new StringBuilder(MARK).append(VERSION).append('\n');
+        StringBuilder text = new StringBuilder(MAGIC).append(VERSION).append('\n');
         text.append(state.name()).append('\n');
         for (Segment segment : newestFirst) {
             text.append(hex.toHexDigits(segment.id())).append(' ');
@@ -45,15 +45,15 @@ final class StateText {
     static List<Segment> decode(CatalogState state, byte[] bytes, String where) throws DamagedObjectException {
         String text = new String(bytes, ISO_8859_1);
         String mark = text.lines().findFirst().orElse("");
-        if (mark.matches(MARK + "\\d{1,9}") && !mark.equals(MARK + VERSION)) {
+        if (mark.matches(MAGIC + "\\d{1,9}") && !mark.equals(MAGIC + VERSION)) {
             throw new DamagedObjectException(
                     "%s in %s has format version %s, which this scoutfs does not know: use a newer one"
-                            .formatted(state.name(), where, mark.substring(MARK.length())));
+                            .formatted(state.name(), where, mark.substring(MAGIC.length())));
         }
         int end = text.length() - CHECKSUM_BYTES;
         if (end < 0
                 || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n")
-                || !text.startsWith(MARK + VERSION + "\n" + state.name() + "\n")) {
+                || !text.startsWith(MAGIC + VERSION + "\n" + state.name() + "\n")) {
             throw new DamagedObjectException(
                     "%s in %s is damaged: replace it from a copy of the store; until then, this state cannot be read"
                             .formatted(state.name(), where));

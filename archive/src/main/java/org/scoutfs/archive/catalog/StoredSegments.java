@@ -40,7 +40,7 @@ final class StoredSegments {
     Segment write(CatalogSource records, long unpacked) throws FsException, IOException {
         long id = ids.getAsLong();
         String name = new Segment(id, 0, 0, 0).name();
-        try (ObjectStorage.Upload upload = storage.create(name, SegmentWriter.bound(unpacked))) {
+        try (ObjectStorage.Upload upload = storage.create(name, SegmentWriter.maxBytes(unpacked))) {
             SegmentWriter writer = new SegmentWriter(upload::write, id, EFFORT);
             records.forEach(writer::add);
             if (writer.isEmpty()) {
@@ -63,7 +63,7 @@ final class StoredSegments {
      *
      * @param before a Unix time; only segments written before it are returned
      */
-    List<ObjectStorage.Info> others(Set<String> names, long before) throws IOException {
+    List<ObjectStorage.Info> unreferenced(Set<String> names, long before) throws IOException {
         List<ObjectStorage.Info> others = new ArrayList<>();
         storage.forEach(Segment.FOLDER, object -> {
             if (!names.contains(object.name()) && object.modifiedSeconds() < before) {

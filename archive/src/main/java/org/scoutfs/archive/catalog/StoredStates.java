@@ -47,7 +47,7 @@ final class StoredStates {
     }
 
     /** Returns all segments that the given states refer to. */
-    Set<Segment> named(List<CatalogState> by) throws IOException {
+    Set<Segment> segmentsOf(List<CatalogState> by) throws IOException {
         Set<Segment> named = new LinkedHashSet<>();
         for (CatalogState state : by) {
             named.addAll(segments(state));
@@ -91,7 +91,7 @@ final class StoredStates {
      *
      * @throws DamagedObjectException if the state was pruned
      */
-    CatalogState renew(CatalogState state, long unixSeconds) throws IOException {
+    CatalogState republish(CatalogState state, long unixSeconds) throws IOException {
         CatalogState renewed = publish(null, segments(state), 0, unixSeconds);
         if (storage.info(state.name()) == null) {
             delete(List.of(renewed));

@@ -196,7 +196,7 @@ public final class Archiver implements AutoCloseable {
         try {
             Cursor at = cursor == null ? resume() : cursor;
             long start = clock.nanoTime();
-            hurry();
+            expeditePending();
             boolean more;
             boolean first = true;
             do {
@@ -259,12 +259,12 @@ public final class Archiver implements AutoCloseable {
      * Rechecks pending files early while programs wait for space. Pins end and stores come back, so a file that had to
      * settle a moment ago may be needed now.
      */
-    private void hurry() {
+    private void expeditePending() {
         boolean before = urgent;
         urgent = staging.context().pressure().isUrgent();
         if (urgent && (!before || clock.nanoTime() - hurriedNanos >= HURRY_NANOS)) {
             hurriedNanos = clock.nanoTime();
-            pending.hurry();
+            pending.expedite();
         }
     }
 
@@ -357,7 +357,7 @@ public final class Archiver implements AutoCloseable {
         writer.changed(inos.stream().filter(writer::contains).toList());
         CopyPlanner.Plan plan = planner.plan(
                 inos.stream().distinct().filter(ino -> !writer.contains(ino)).toList());
-        plan.decided().forEach(file -> take(file.ino(), file.result()));
+        plan.decided().forEach(file -> handleResult(file.ino(), file.result()));
         plan.due().forEach(file -> positions.hold(file.ino()));
         // A file that keeps failing does not count as making room, or programs would wait for ever.
         plan.releasable().stream().filter(ino -> !pending.hasFailed(ino)).forEach(releasable::add);
@@ -372,11 +372,11 @@ public final class Archiver implements AutoCloseable {
                 if (file.result().written() != null) {
                     written.add(file.result().written());
                 } else {
-                    take(file.ino(), file.result());
+                    handleResult(file.ino(), file.result());
                 }
             }
             if (!written.isEmpty()) {
-                records.set(written).forEach(file -> take(file.ino(), file.result()));
+                records.set(written).forEach(file -> handleResult(file.ino(), file.result()));
                 writer.recorded();
             }
         }
@@ -390,7 +390,7 @@ public final class Archiver implements AutoCloseable {
         writer.flush();
     }
 
-    private void take(long ino, Result result) {
+    private void handleResult(long ino, Result result) {
         positions.free(ino);
         if (result.outcome() != Result.Outcome.IN_FLIGHT) {
             releasable.remove(ino);
@@ -399,12 +399,12 @@ public final class Archiver implements AutoCloseable {
             case ARCHIVED, CURRENT -> {
                 pending.remove(ino);
                 settling.forget(ino);
-                files.over(ino);
+                files.clearTroubles(ino);
             }
             case WAITING -> pending.retryIn(ino, result.waitNanos());
             case IN_FLIGHT, STOPPED -> pending.retryIn(ino, 0);
             case CHANGED, INTERIM -> {
-                files.over(ino);
+                files.clearTroubles(ino);
                 // Retry it explicitly: its change was skipped while the writer had it, and the position may be past
                 // that.
                 settling.changed(ino, result.outcome() == Outcome.INTERIM);
@@ -444,19 +444,19 @@ public final class Archiver implements AutoCloseable {
     }
 
     /** Prints a line for each file that a pass would archive; changes nothing. */
-    public void show() throws FsException, IOException {
+    public void printPlan() throws FsException, IOException {
         StorePosition from = History.position(volume, store);
-        show(List.copyOf(from.again()));
+        printPlan(List.copyOf(from.again()));
         StorePosition.Skipped skipped = from.skipped();
         ChangeIndex index = new ChangeIndex(
                 volume,
                 skipped == null ? ChangeIndex.after(from.seq(), from.ino()) : new SeqEntry(skipped.firstSeq(), 0));
         for (List<Long> inos = index.nextInos(); !inos.isEmpty() && !stop.getAsBoolean(); inos = index.nextInos()) {
-            show(inos.stream().filter(ino -> !from.again().contains(ino)).toList());
+            printPlan(inos.stream().filter(ino -> !from.again().contains(ino)).toList());
         }
     }
 
-    private void show(List<Long> inos) throws FsException {
+    private void printPlan(List<Long> inos) throws FsException {
         for (FileStatus file : staging.files().read(inos)) {
             if (file.needsCopyIn(store)) {
                 log.plain("would archive " + volume.name(file.ino()) + ", "

@@ -70,7 +70,7 @@ public final class BatchCopies {
         Records records = new Records(staging.context(), store, files, threads);
         Set<Long> archived = new HashSet<>();
         try (ObjectsWriter writer = new ObjectsWriter(staging, store, files, threads, threadCount, () -> {})) {
-            writer.keep(due);
+            writer.addLocal(due);
             do {
                 for (List<StoreWriter.Done> some = writer.confirmed(); !some.isEmpty(); some = writer.confirmed()) {
                     records
@@ -85,7 +85,7 @@ public final class BatchCopies {
             } while (!staging.context().isStopped() && writer.await());
         } finally {
             // Withdraw this agent's reports: the other agent retries the files, and reports those that still fail.
-            due.forEach(file -> files.over(file.ino()));
+            due.forEach(file -> files.clearTroubles(file.ino()));
         }
         return archived;
     }

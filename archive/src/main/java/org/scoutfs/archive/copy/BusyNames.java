@@ -67,7 +67,7 @@ public final class BusyNames {
     }
 
     /** Stops watching the names of the given files, which now have copies. */
-    public void filled(Set<Long> inos) {
+    public void stopWatching(Set<Long> inos) {
         names.values().removeIf(seen -> inos.contains(seen.ino));
     }
 
@@ -78,7 +78,7 @@ public final class BusyNames {
      * @return the inode with the record of its interim copy; null if it gets none
      * @throws IOException if the store does not answer
      */
-    public @Nullable CatalogInode unfilled(Name name, long ino, CatalogInode inode) throws IOException {
+    public @Nullable CatalogInode saveIfBusy(Name name, long ino, CatalogInode inode) throws IOException {
         long now = clock.nanoTime();
         Seen before = names.remove(name);
         long since = before == null ? now : before.sinceNanos;
@@ -123,7 +123,7 @@ public final class BusyNames {
             xattrs.removeIf(xattr -> Arrays.equals(xattr.name(), attribute));
             xattrs.add(new CatalogInode.Xattr(
                     attribute,
-                    NameText.encode(new ArchiveRecord(store, copy.place(), state, clock)
+                    NameText.encode(new ArchiveRecord(store, copy.location(), state, clock)
                             .withSums(copy.sha256(), "")
                             .text())));
             return inode.withXattrs(xattrs);

@@ -36,7 +36,7 @@ public final class Copier {
      *
      * @param sha256 the {@link ContentsSum} of the contents; empty if the holes are too large to hash
      */
-    public record Copied(CopyLocation place, String sha256) {}
+    public record Copied(CopyLocation location, String sha256) {}
 
     /**
      * Creates a copier.
@@ -58,7 +58,7 @@ public final class Copier {
     public @Nullable CopyLocation copy(long ino, VolumeFile file, VolumeFile.State state)
             throws IOException, FsException {
         Copied copy = copy(version(ino, state), file, true, false);
-        return copy == null ? null : copy.place();
+        return copy == null ? null : copy.location();
     }
 
     /**
@@ -73,7 +73,7 @@ public final class Copier {
         long size = as.size();
         boolean summed = ContentsSum.isAffordable(size, as.holeBytes(), given);
         try (Arena arena = Arena.ofConfined();
-                ObjectWriter writer = store.write(counted(as, file))) {
+                ObjectWriter writer = store.write(withStoredBytes(as, file))) {
             if (summed) {
                 writer.beginSum();
             }
@@ -82,9 +82,9 @@ public final class Copier {
                 if (stop.getAsBoolean()) {
                     return null;
                 }
-                long hole = Math.min(hole(file, at, size), summed ? HOLE_STEP_BYTES : size);
+                long hole = Math.min(holeLength(file, at, size), summed ? HOLE_STEP_BYTES : size);
                 if (hole > 0) {
-                    writer.hole(hole);
+                    writer.addHole(hole);
                     at += hole;
                     continue;
                 }
@@ -92,7 +92,7 @@ public final class Copier {
                 if (!file.readFully(at, buffer, part.byteSize())) {
                     return null;
                 }
-                writer.part(part);
+                writer.addPart(part);
                 at += part.byteSize();
             }
             // Check for a change before the object gets its name, so that most changes leave nothing in the store.
@@ -107,13 +107,13 @@ public final class Copier {
      * Adds the number of bytes in parts with data to the description of a sparse file. The store needs it, because a
      * huge sparse file makes a small object, and a file that is mostly holes may have them within its parts.
      */
-    private static FileVersion counted(FileVersion file, VolumeFile contents) throws FsException {
+    private static FileVersion withStoredBytes(FileVersion file, VolumeFile contents) throws FsException {
         if (file.holeBytes() < (file.size() < FileVersion.HUGE_BYTES ? file.size() / 2 : PART)) {
             return file;
         }
         long stored = 0;
         for (long at = 0; at < file.size(); ) {
-            long hole = hole(contents, at, file.size());
+            long hole = holeLength(contents, at, file.size());
             long data = hole == 0 ? Math.min(PART, file.size() - at) : 0;
             stored += data;
             at += hole + data;
@@ -227,7 +227,7 @@ public final class Copier {
      * Returns the length of the hole at an offset, in whole parts or up to the end of the file. It needs only one call,
      * however large the hole is.
      */
-    private static long hole(VolumeFile file, long from, long size) throws FsException {
+    private static long holeLength(VolumeFile file, long from, long size) throws FsException {
         long data = file.nextData(from);
         return data < 0 || data >= size ? size - from : (data - from) / PART * PART;
     }

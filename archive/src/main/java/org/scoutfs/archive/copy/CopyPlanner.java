@@ -72,7 +72,7 @@ final class CopyPlanner {
             FileStatus file = found.get(ino);
             Result result;
             try {
-                result = file == null ? unread(ino) : decide(file, unmarked.contains(ino), plan);
+                result = file == null ? resultOfUnreadable(ino) : decide(file, unmarked.contains(ino), plan);
             } catch (FsException e) {
                 result = files.withFile(ino, Volume.Access.READ, _ -> {
                     throw e;
@@ -89,7 +89,7 @@ final class CopyPlanner {
      * Returns the result for a file whose status could not be read. Such a file may still open: a mount also opens a
      * file without a name if a program on its host has that file open.
      */
-    private Result unread(long ino) throws FsException, IOException {
+    private Result resultOfUnreadable(long ino) throws FsException, IOException {
         return files.withFile(ino, Volume.Access.READ, _ -> {
             List<FsException> failures = new ArrayList<>();
             boolean nameless =

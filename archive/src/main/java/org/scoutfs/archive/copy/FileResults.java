@@ -70,7 +70,7 @@ public final class FileResults {
             return failed(ino, Failures.line(e));
         } catch (ColdObjectException e) {
             report(ino);
-            log.troubles().waitsForCold(ino, volume.name(ino));
+            log.troubles().reportCold(ino, volume.name(ino));
             return Result.of(Outcome.COLD);
         } catch (ObjectException e) {
             return failed(ino, String.valueOf(e.getMessage()));
@@ -84,10 +84,10 @@ public final class FileResults {
     }
 
     /** Withdraws the reported troubles of a file, because nothing prevents archiving it any more. */
-    void over(long ino) {
+    void clearTroubles(long ino) {
         if (reported.remove(ino)) {
-            log.troubles().over(ArchiveTrouble.ARCHIVING, ino);
-            log.troubles().coldIsOver(ino);
+            log.troubles().clear(ArchiveTrouble.ARCHIVING, ino);
+            log.troubles().clearCold(ino);
         }
     }
 

@@ -148,7 +148,7 @@ final class ObjectCopies {
      * files. It rethrows any other failure.
      */
     private Result refused(long ino, VolumeFile.State state, IOException why) throws IOException {
-        if (why instanceof ObjectException || Copier.isSmall(state) || !store.takesObjects()) {
+        if (why instanceof ObjectException || Copier.isSmall(state) || !store.acceptsSmallObject()) {
             throw why;
         }
         return files.failed(ino, "the store " + store.location() + " does not take it: " + Reason.of(why));

@@ -43,7 +43,7 @@ final class ObjectsWriter implements StoreWriter {
      * The number of files that are added to a group at a time, until it has 512 KiB or 256 files. The small files of a
      * group are read with one call.
      */
-    private static final int TOGETHER = 16;
+    private static final int GROUP_STEP_FILES = 16;
 
     private static final int GROUPS_PER_BATCH = 32;
     private static final int GROUP_FILES = 256;
@@ -111,8 +111,8 @@ final class ObjectsWriter implements StoreWriter {
     }
 
     /** Adds files like {@link #add}, but never gives them to another host. */
-    void keep(List<Item> files) {
-        files.forEach(file -> waiting.keep(accept(file), file));
+    void addLocal(List<Item> files) {
+        files.forEach(file -> waiting.addLocal(accept(file), file));
         large.start();
     }
 
@@ -164,7 +164,7 @@ final class ObjectsWriter implements StoreWriter {
      * changed since, and the archiver has skipped that change. The other files are copied here.
      */
     private void takeReturned() throws FsException {
-        List<SharedQueue.Returned<Item>> returned = waiting.returned();
+        List<SharedQueue.Returned<Item>> returned = waiting.takeReturned();
         if (returned.isEmpty()) {
             return;
         }
@@ -179,7 +179,7 @@ final class ObjectsWriter implements StoreWriter {
                     large.remove(one.file().ino());
                     done.add(new Done(one.file().ino(), Result.of(Result.Outcome.CURRENT)));
                 } else {
-                    waiting.keep(one.line(), one.file());
+                    waiting.addLocal(one.line(), one.file());
                 }
             }
             large.start();
@@ -209,10 +209,10 @@ final class ObjectsWriter implements StoreWriter {
         long bytes = 0;
         List<Item> more;
         do {
-            more = waiting.take(LINE, TOGETHER);
+            more = waiting.take(LINE, GROUP_STEP_FILES);
             group.addAll(more);
             bytes += more.stream().mapToLong(Item::bytes).sum();
-        } while (more.size() == TOGETHER
+        } while (more.size() == GROUP_STEP_FILES
                 && bytes < store.links().up().batchBytes() / GROUPS_PER_BATCH
                 && group.size() < GROUP_FILES);
         return group;
@@ -225,7 +225,7 @@ final class ObjectsWriter implements StoreWriter {
                 .toList();
         Map<Long, SmallFile> read = new HashMap<>();
         if (!small.isEmpty()) {
-            volume.small(small, store.recordName()).forEach(file -> read.put(file.ino(), file));
+            volume.readSmall(small, store.recordName()).forEach(file -> read.put(file.ino(), file));
         }
         List<Started> all = new ArrayList<>();
         for (Item file : group) {

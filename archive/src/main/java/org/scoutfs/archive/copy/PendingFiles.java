@@ -95,7 +95,7 @@ final class PendingFiles {
      * Makes all waiting files due at once, and also a few files whose copies have failed, because their store may have
      * room by now.
      */
-    void hurry() {
+    void expedite() {
         long now = clock.nanoTime();
         files.replaceAll((_, retry) -> retry.failures == 0 ? new Retry(now, 0, null) : retry);
         files.entrySet().stream()

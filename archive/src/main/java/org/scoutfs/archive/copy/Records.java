@@ -29,7 +29,7 @@ import org.scoutfs.libc.NameText;
  * Sets the records of new copies in one store on their files. It sets many with one call if the mount supports that.
  */
 final class Records {
-    private static final int TOGETHER = 1024;
+    private static final int BATCH_FILES = 1024;
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -53,9 +53,9 @@ final class Records {
      */
     List<StoreWriter.Done> set(List<Written> copies) throws FsException, IOException, InterruptedException {
         List<Future<Set<Long>>> batches = new ArrayList<>();
-        for (int from = 0; from < copies.size(); from += TOGETHER) {
-            List<Written> some = copies.subList(from, Math.min(copies.size(), from + TOGETHER));
-            batches.add(run(copies.size() > TOGETHER, () -> setTogether(some)));
+        for (int from = 0; from < copies.size(); from += BATCH_FILES) {
+            List<Written> some = copies.subList(from, Math.min(copies.size(), from + BATCH_FILES));
+            batches.add(run(copies.size() > BATCH_FILES, () -> setTogether(some)));
         }
         Set<Long> recorded = new HashSet<>();
         for (Future<Set<Long>> batch : batches) {
@@ -65,9 +65,9 @@ final class Records {
         for (Written copy : copies) {
             results.add(
                     recorded.contains(copy.ino())
-                            ? CompletableFuture.completedFuture(counted(copy))
+                            ? CompletableFuture.completedFuture(countArchived(copy))
                             : run(
-                                    copies.size() > TOGETHER,
+                                    copies.size() > BATCH_FILES,
                                     () -> files.withFile(
                                             copy.ino(), Volume.Access.READ, file -> setAlone(file, copy))));
         }
@@ -114,7 +114,7 @@ final class Records {
 
     private ArchiveRecord record(Written copy, SumCheck sum) {
         return sum.complete(
-                new ArchiveRecord(store, copy.copy().place(), copy.state(), clock),
+                new ArchiveRecord(store, copy.copy().location(), copy.state(), clock),
                 copy.copy().sha256());
     }
 
@@ -128,7 +128,7 @@ final class Records {
         ArchiveRecord record = record(copy, sum);
         boolean accepted = sum.accepts(record);
         if (accepted && record.setIn(volume, file, store, state.version())) {
-            return counted(copy);
+            return countArchived(copy);
         }
         file.setRecord(ArchiveRecord.interimName(store), record.text());
         if (!accepted && !sum.lacksSum(record, state) && file.state().version() == state.version()) {
@@ -138,7 +138,7 @@ final class Records {
         return Result.of(Result.Outcome.INTERIM);
     }
 
-    private Result counted(Written copy) {
+    private Result countArchived(Written copy) {
         log.archived(store.id(), copy.state().size());
         return Result.of(Result.Outcome.ARCHIVED);
     }

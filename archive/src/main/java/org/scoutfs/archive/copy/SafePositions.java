@@ -53,7 +53,7 @@ final class SafePositions {
         }
         return safe == null
                 ? null
-                : new StorePosition(safe.done.seq(), safe.done.ino(), now.again(), both(safe.skipped, now.skipped()));
+                : new StorePosition(safe.done.seq(), safe.done.ino(), now.again(), union(safe.skipped, now.skipped()));
     }
 
     private boolean hasPassed(long count) {
@@ -64,7 +64,7 @@ final class SafePositions {
      * Returns the union of two skipped ranges. The older range is kept, because its files may have been read again and
      * still be in the writer.
      */
-    private static StorePosition.@Nullable Skipped both(
+    private static StorePosition.@Nullable Skipped union(
             StorePosition.@Nullable Skipped then, StorePosition.@Nullable Skipped now) {
         return then == null || now == null
                 ? then == null ? now : then

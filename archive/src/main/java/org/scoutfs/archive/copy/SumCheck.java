@@ -121,7 +121,7 @@ final class SumCheck {
     ArchiveRecord refusedBefore(ArchiveStore store, VolumeFile.State state) {
         ArchiveRecord interim = file == null
                 ? null
-                : ArchiveRecord.own(file.attribute(ArchiveRecord.interimName(store)), file.ino(), store);
+                : ArchiveRecord.parseIfOwn(file.attribute(ArchiveRecord.interimName(store)), file.ino(), store);
         return interim != null && interim.covers(state) && !accepts(interim) && !lacksSum(interim, state)
                 ? interim
                 : null;
@@ -133,7 +133,7 @@ final class SumCheck {
     }
 
     String whyNot(ArchiveRecord copy) {
-        return GivenSum.whyNot(given, copy.sha256());
+        return GivenSum.whyRejected(given, copy.sha256());
     }
 
     /**

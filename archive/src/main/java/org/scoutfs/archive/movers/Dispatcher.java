@@ -159,7 +159,7 @@ final class Dispatcher<T> {
             for (long busyNanos = clock.nanoTime() - DELAY_NANOS;
                     !context.isStopped() && clock.nanoTime() - busyNanos < LINGER_NANOS; ) {
                 if (!given.isEmpty() || !movers.isEmpty() && backlog.movableFiles() > 0) {
-                    turn(indexes);
+                    poll(indexes);
                     busyNanos = clock.nanoTime();
                 }
                 clock.sleep(POLL_NANOS);
@@ -169,7 +169,7 @@ final class Dispatcher<T> {
         } catch (FsException e) {
             // If the failure affects more than the marks, the job hits it too. The movers remove any marks that are
             // left.
-            movers.values().forEach(MoverState::rest);
+            movers.values().forEach(MoverState::pause);
             if (!given.isEmpty() && !context.isStopped() && context.volume().isAlive()) {
                 context.log()
                         .info("cannot share work with other hosts, so this host does it itself: " + Failures.line(e));
@@ -188,7 +188,7 @@ final class Dispatcher<T> {
         List.copyOf(given).forEach(batch -> end(batch, new BitSet()));
     }
 
-    private void turn(VolumeIndexes indexes) throws FsException {
+    private void poll(VolumeIndexes indexes) throws FsException {
         readRoster(indexes);
         if (clock.nanoTime() - own.nanos >= WINDOW_NANOS) {
             Progress now = new Progress(clock.nanoTime(), job.movedBytes(context.stores()));
@@ -198,7 +198,7 @@ final class Dispatcher<T> {
         Map<Long, FileFacts> files = BatchMarks.facts(
                 indexes, given.stream().map(batch -> batch.marks).toList());
         for (Given batch : List.copyOf(given)) {
-            follow(batch, files.get(batch.marks.ino()));
+            checkReply(batch, files.get(batch.marks.ino()));
         }
         boolean calls = false;
         for (int round = 0; round < BATCHES && !job.isLimited(context.stores()); round++) {
@@ -224,7 +224,7 @@ final class Dispatcher<T> {
             rosterNanos = clock.nanoTime();
         }
         available = (int)
-                movers.values().stream().filter(mover -> !mover.isResting()).count();
+                movers.values().stream().filter(mover -> !mover.isPaused()).count();
     }
 
     /**
@@ -239,29 +239,29 @@ final class Dispatcher<T> {
         }
     }
 
-    private void follow(Given batch, @Nullable FileFacts file) {
+    private void checkReply(Given batch, @Nullable FileFacts file) {
         MoverState mover = batch.mover;
         if (file == null || !batch.marks.isOrderedIn(file)) {
-            mover.rest();
+            mover.pause();
             end(batch, new BitSet());
             return;
         }
         Reply reply = batch.marks.replyIn(file);
         if (reply instanceof Reply.Done(BitSet done)) {
-            mover.hasEnded(!done.isEmpty());
+            mover.recordBatchEnd(!done.isEmpty());
             // Pause a mover that did no file. By failing fast it would take the whole backlog, and leave it all to this
             // host.
             if (batch.share != null && done.isEmpty()) {
-                mover.rest();
+                mover.pause();
             }
             end(batch, done);
         } else if (reply instanceof Reply.Refused
                 || !movers.containsKey(mover.number)
                 || batch.share != null && !backlog.isAway(batch.share)) {
-            mover.rest();
+            mover.pause();
             end(batch, new BitSet());
         } else if (clock.nanoTime() - batch.judged.nanos >= WINDOW_NANOS) {
-            judge(batch, reply instanceof Reply.Working(long bytes) ? bytes : -1);
+            checkSpeed(batch, reply instanceof Reply.Working(long bytes) ? bytes : -1);
         }
     }
 
@@ -270,13 +270,13 @@ final class Dispatcher<T> {
      *
      * @param movedBytes the bytes that the mover has reported; -1 if it has not replied at all
      */
-    private void judge(Given batch, long movedBytes) {
+    private void checkSpeed(Given batch, long movedBytes) {
         Progress now = new Progress(clock.nanoTime(), movedBytes);
         double rate = now.rateSince(batch.judged);
         batch.judged = now;
         if (SLOW_FACTOR * rate > bestRate) {
             bestRate = Math.max(bestRate, rate);
-            batch.mover.works();
+            batch.mover.recordAlive();
             return;
         }
         if (batch.share != null) {
@@ -288,7 +288,7 @@ final class Dispatcher<T> {
             // Remove the silent mover from the roster. If it is alive, it adds itself again.
             changes.add(Roster.entry(batch.mover.number, null));
         }
-        batch.mover.rest();
+        batch.mover.pause();
         end(batch, new BitSet());
     }
 
@@ -307,7 +307,7 @@ final class Dispatcher<T> {
      */
     private boolean give(MoverState mover) throws FsException {
         long has = given.stream().filter(batch -> batch.mover == mover).count();
-        if (mover.isResting() || has >= (mover.isAlive() ? BATCHES : 1)) {
+        if (mover.isPaused() || has >= (mover.isAlive() ? BATCHES : 1)) {
             return false;
         }
         if (!mover.isAlive()) {
@@ -322,7 +322,7 @@ final class Dispatcher<T> {
         Given batch = order(mover, items.entry(share.items.getFirst().file()).ino(), share);
         if (!items.admit(share.weight())) {
             end(batch, new BitSet());
-            mover.rest();
+            mover.pause();
         }
         return true;
     }

@@ -84,7 +84,7 @@ public final class Mover {
         final Job job;
         final long movedBefore;
         long repliedNanos;
-        boolean over;
+        boolean finished;
         volatile boolean withdrawn;
         volatile @Nullable Reply result;
 
@@ -111,7 +111,7 @@ public final class Mover {
         this.sweepNanos = clock.nanoTime() - SWEEP_NANOS;
     }
 
-    /** Whether a batch has ended since the last call of {@link #turn}. Thread-safe. */
+    /** Whether a batch has ended since the last call of {@link #poll}. Thread-safe. */
     public boolean isDue() {
         return anyEnded.get();
     }
@@ -121,7 +121,7 @@ public final class Mover {
     }
 
     /** Starts new batches and writes the replies that are due. Returns the milliseconds until the next call. */
-    public long turn() throws FsException {
+    public long poll() throws FsException {
         anyEnded.set(false);
         Roster roster = Roster.read(indexes);
         if (!roster.movers().containsKey(number) && !context.isStopped()) {
@@ -171,7 +171,7 @@ public final class Mover {
         if (batch == null || old || running >= MAX_RUNNING || !jobs.accepts(job)) {
             own.result = new Reply.Refused();
             // The index may still show a batch that has ended.
-            own.over = text == null;
+            own.finished = text == null;
         } else if (batch.files().isEmpty()) {
             own.result = new Reply.Done(new BitSet());
         } else {
@@ -202,7 +202,7 @@ public final class Mover {
     }
 
     private boolean isReplyDue(Taken own) {
-        return own.over
+        return own.finished
                 ? since(own.repliedNanos) >= UNREAD_NANOS
                 : own.result != null || since(own.repliedNanos) >= PROGRESS_NANOS;
     }
@@ -220,7 +220,7 @@ public final class Mover {
             Taken own = Objects.requireNonNull(taken.get(marks));
             FileFacts file = files.get(marks.ino());
             Reply result = own.result;
-            if (own.over) {
+            if (own.finished) {
                 boolean left = file != null
                         && (marks.replyIn(file) != null
                                 || file.attribute(marks.entry().name()) != null);
@@ -237,8 +237,8 @@ public final class Mover {
             }
             afterwards.add(() -> {
                 own.repliedNanos = clock.nanoTime();
-                own.over = result != null;
-                eventNanos = own.over ? own.repliedNanos : eventNanos;
+                own.finished = result != null;
+                eventNanos = own.finished ? own.repliedNanos : eventNanos;
             });
         }
         change(changes);

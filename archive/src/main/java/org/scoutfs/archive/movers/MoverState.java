@@ -43,11 +43,11 @@ final class MoverState {
         return isBefore(expectsUntilNanos);
     }
 
-    boolean isResting() {
+    boolean isPaused() {
         return isBefore(restUntilNanos);
     }
 
-    void works() {
+    void recordAlive() {
         aliveUntilNanos = clock.nanoTime() + ALIVE_NANOS;
     }
 
@@ -56,15 +56,15 @@ final class MoverState {
      *
      * @param anyFile whether it has done at least one file
      */
-    void hasEnded(boolean anyFile) {
-        works();
+    void recordBatchEnd(boolean anyFile) {
+        recordAlive();
         expectsUntilNanos = clock.nanoTime() + Mover.EAGER_NANOS * 2 / 3;
         restNanos = anyFile ? FIRST_REST_NANOS : restNanos;
     }
 
     /** Gives the mover no batches for a while. The pause doubles each time, until the mover completes a file again. */
-    void rest() {
-        if (!isResting()) {
+    void pause() {
+        if (!isPaused()) {
             aliveUntilNanos = clock.nanoTime();
             restUntilNanos = clock.nanoTime() + restNanos;
             restNanos = Math.min(MAX_REST_NANOS, 2 * restNanos);

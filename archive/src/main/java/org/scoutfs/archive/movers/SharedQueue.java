@@ -95,7 +95,7 @@ public final class SharedQueue<T> {
     }
 
     /** Adds a file that only this process may take, and no mover. */
-    public void keep(int line, T file) {
+    public void addLocal(int line, T file) {
         backlog.add(item(line, file), false);
     }
 
@@ -140,7 +140,7 @@ public final class SharedQueue<T> {
     }
 
     /** Removes and returns the files that have come back from movers. */
-    public List<Returned<T>> returned() {
+    public List<Returned<T>> takeReturned() {
         return backlog.takeReturned();
     }
 
@@ -168,11 +168,11 @@ public final class SharedQueue<T> {
             share();
             while (!backlog.isIdle()) {
                 List<T> done = new ArrayList<>();
-                for (Returned<T> file : returned()) {
+                for (Returned<T> file : takeReturned()) {
                     if (file.done) {
                         done.add(file.file);
                     } else {
-                        keep(0, file.file);
+                        addLocal(0, file.file);
                     }
                 }
                 elsewhere.run(done);

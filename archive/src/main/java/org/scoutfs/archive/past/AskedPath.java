@@ -43,7 +43,7 @@ final class AskedPath implements PathHistory.View {
      * Returns the entries from the root to the asker's directory in a state. The list ends early where the state
      * differs from the current path, or where the asker could not search a parent.
      */
-    private List<Entry> place(CatalogLookup state) throws FsException, IOException {
+    private List<Entry> directoryPath(CatalogLookup state) throws FsException, IOException {
         List<Entry> found = new ArrayList<>();
         for (long ino : place) {
             int before = found.size();
@@ -58,8 +58,8 @@ final class AskedPath implements PathHistory.View {
         return found;
     }
 
-    boolean hasPlace(CatalogLookup state) throws FsException, IOException {
-        return place(state).size() == place.size();
+    boolean reachesDirectory(CatalogLookup state) throws FsException, IOException {
+        return directoryPath(state).size() == place.size();
     }
 
     private static long last(List<Entry> entries) {
@@ -68,7 +68,7 @@ final class AskedPath implements PathHistory.View {
 
     @Override
     public List<Entry> entries(CatalogLookup state) throws FsException, IOException {
-        List<Entry> found = place(state);
+        List<Entry> found = directoryPath(state);
         for (int i = 0; i < names.size() && found.size() == place.size() + i; i++) {
             long directory = last(found);
             CatalogInode inode = state.inode(directory);
@@ -101,6 +101,6 @@ final class AskedPath implements PathHistory.View {
 
     @Override
     public CatalogInode shown(CatalogInode inode) {
-        return AskerRights.bare(inode);
+        return AskerRights.statOnly(inode);
     }
 }

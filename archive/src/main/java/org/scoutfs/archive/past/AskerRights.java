@@ -81,7 +81,7 @@ final class AskerRights {
     }
 
     /** Returns a copy of an inode with only the attributes that stat(2) shows. */
-    static CatalogInode bare(CatalogInode inode) {
+    static CatalogInode statOnly(CatalogInode inode) {
         InodeItem was = inode.item();
         InodeItem item = new InodeItem();
         item.setMode(was.mode());
@@ -100,7 +100,7 @@ final class AskerRights {
      * asker cannot assign becomes {@link EarlierFile#ANY_ID}.
      */
     CatalogInode restorable(long ino, CatalogInode inode) {
-        InodeItem item = bare(inode).item();
+        InodeItem item = statOnly(inode).item();
         boolean directory = Modes.isDirectory(item.mode());
         if (!asker.privileged()) {
             item.setUid(EarlierFile.ANY_ID);

@@ -143,7 +143,7 @@ final class DeletedSearch {
         CatalogInode inode = states.lookup(last).inode(entry.ino());
         if (inode == null
                 || OpenState.isDevice(inode)
-                || !isOpen(directory, last)
+                || !isVisible(directory, last)
                 || rights.isCovered(directory.ino, directory.names, entry)) {
             return true;
         }
@@ -157,13 +157,13 @@ final class DeletedSearch {
                     names.subList(path.size(), names.size()),
                     states.state(last),
                     entry.ino(),
-                    AskerRights.bare(inode),
+                    AskerRights.statOnly(inode),
                     ContentsChoice.stored(entry.ino(), inode)));
         }
         if (!mayEnter(inode, names) || names.size() - path.size() >= MAX_DEPTH) {
             return true;
         }
-        past.rest();
+        past.dropReaders();
         return walk(new Directory(entry.ino(), past.firstState(), last, names, directory, new HashMap<>()), from);
     }
 
@@ -176,7 +176,7 @@ final class DeletedSearch {
     }
 
     /** Returns whether the asker could reach a directory in a state, and see its entries. */
-    private boolean isOpen(Directory directory, int state) throws FsException, IOException {
+    private boolean isVisible(Directory directory, int state) throws FsException, IOException {
         Boolean known = directory.open.get(state);
         if (known == null) {
             CatalogLookup lookup = states.lookup(state);
@@ -184,8 +184,8 @@ final class DeletedSearch {
             known = inode != null
                     && mayEnter(inode, directory.names)
                     && (directory.parent == null
-                            ? new AskedPath(asker, List.of()).hasPlace(lookup)
-                            : isOpen(directory.parent, state));
+                            ? new AskedPath(asker, List.of()).reachesDirectory(lookup)
+                            : isVisible(directory.parent, state));
             directory.open.put(state, known);
         }
         return known;
@@ -196,7 +196,7 @@ final class DeletedSearch {
      * it. Only the last file of such a series is listed.
      */
     private boolean isReplaced(Directory directory, Entry entry, int last) throws FsException, IOException {
-        if (last == directory.last || !isOpen(directory, last + 1)) {
+        if (last == directory.last || !isVisible(directory, last + 1)) {
             return false;
         }
         DirectoryAt after = new DirectoryAt(directory.ino, last + 1);
@@ -254,7 +254,7 @@ final class DeletedSearch {
      */
     private void dropPresent() throws FsException {
         Set<Long> there =
-                present.among(candidates.stream().map(DeletedFile::ino).toList(), asker);
+                present.existing(candidates.stream().map(DeletedFile::ino).toList(), asker);
         for (DeletedFile candidate : candidates) {
             if (!there.contains(candidate.ino())) {
                 found.add(candidate);

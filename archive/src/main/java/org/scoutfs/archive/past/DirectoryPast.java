@@ -91,7 +91,7 @@ final class DirectoryPast {
     }
 
     /** Frees memory while the caller reads other directories. */
-    void rest() {
+    void dropReaders() {
         readers.clear();
     }
 

@@ -111,7 +111,7 @@ public final class HistoryAnswers {
 
             @Override
             public boolean test(Inheritance inherited) throws FsException, IOException {
-                return History.goesOn(volume, inherited.retired(), inherited.storage());
+                return History.isStillCurrent(volume, inherited.retired(), inherited.storage());
             }
         };
         return new HistoryAnswers(stores, follows, PresentFiles.of(volume)).answerers();
@@ -124,7 +124,7 @@ public final class HistoryAnswers {
                 new Kind(Messages.LIST, this::list),
                 new Kind(Messages.READ, this::read),
                 new Kind(Messages.DELETED, this::deleted),
-                new Kind(Messages.BEGIN, (_, _) -> this::begin));
+                new Kind(Messages.BEGIN, (_, _) -> this::writeHistoryBegin));
     }
 
     /**
@@ -162,12 +162,12 @@ public final class HistoryAnswers {
         return new IOException("cannot read the catalog in " + where + ": " + Reason.of(why), why);
     }
 
-    private <T> @Nullable T first(CatalogUse<T> use) throws FsException, IOException {
-        return first(LAG_SECONDS, use);
+    private <T> @Nullable T firstResult(CatalogUse<T> use) throws FsException, IOException {
+        return firstResult(LAG_SECONDS, use);
     }
 
     /** Tries the catalogs, newest first, and returns the first result; null if no catalog has one. */
-    private <T> @Nullable T first(long lagSeconds, CatalogUse<T> use) throws FsException, IOException {
+    private <T> @Nullable T firstResult(long lagSeconds, CatalogUse<T> use) throws FsException, IOException {
         List<IOException> failures = new ArrayList<>();
         List<Found> all = new ArrayList<>(catalogs(failures));
         long newest = all.stream()
@@ -206,7 +206,7 @@ public final class HistoryAnswers {
     }
 
     private void log(AskedPath path, int after, Messages.Out answer) throws FsException, IOException {
-        List<PathHistory.Moment> moments = first((catalog, states) -> {
+        List<PathHistory.Moment> moments = firstResult((catalog, states) -> {
             List<PathHistory.Moment> found =
                     new PathHistory(catalog, path, ContentsChoice::stored).page(states, after, Messages.MAX_MOMENTS);
             return found.isEmpty() ? null : found;
@@ -218,8 +218,8 @@ public final class HistoryAnswers {
      * Writes when the current history began, or 0 if the catalog has no earlier one. The answer is the same for all
      * askers and paths, so it reveals nothing about any file.
      */
-    private void begin(Messages.Out answer) throws FsException, IOException {
-        Long seconds = first((catalog, states) -> catalog.states().stream()
+    private void writeHistoryBegin(Messages.Out answer) throws FsException, IOException {
+        Long seconds = firstResult((catalog, states) -> catalog.states().stream()
                         .anyMatch(state -> state.number() < states.getFirst().number())
                 ? states.getFirst().unixSeconds()
                 : null);
@@ -231,7 +231,7 @@ public final class HistoryAnswers {
         long searchedIno = question.readLong();
         List<Long> from = question.positions();
         return answer -> {
-            DeletedPage page = Objects.requireNonNull(first((catalog, states) -> new DeletedSearch(
+            DeletedPage page = Objects.requireNonNull(firstResult((catalog, states) -> new DeletedSearch(
                             new StateRow(catalog, states),
                             asker,
                             names,
@@ -254,7 +254,7 @@ public final class HistoryAnswers {
             throws FsException, IOException {
         AskedPath path = new AskedPath(asker, names);
         boolean[] seen = {false};
-        byte[] found = first(0, (catalog, states) -> {
+        byte[] found = firstResult(0, (catalog, states) -> {
             CatalogState state = new PathHistory(catalog, path, ContentsChoice::stored)
                     .last(
                             states.stream()
@@ -268,7 +268,7 @@ public final class HistoryAnswers {
                     ? null
                     : Messages.of(out -> {
                         out.state(state);
-                        out.files(way(asker, path, Math.max(1, names.size()), catalog.lookup(state)));
+                        out.files(filesOnPath(asker, path, Math.max(1, names.size()), catalog.lookup(state)));
                     });
         });
         if (found == null) {
@@ -280,7 +280,7 @@ public final class HistoryAnswers {
     }
 
     /** Returns the last {@code count} files along a path, as they were in a state. */
-    private static List<EarlierFile> way(Asker asker, AskedPath path, int count, CatalogLookup state)
+    private static List<EarlierFile> filesOnPath(Asker asker, AskedPath path, int count, CatalogLookup state)
             throws FsException, IOException {
         List<Entry> entries = new ArrayList<>(List.of(CatalogLookup.ROOT));
         entries.addAll(path.entries(state));
@@ -305,7 +305,7 @@ public final class HistoryAnswers {
         if (known != null) {
             return known;
         }
-        CatalogLookup lookup = first((catalog, states) -> {
+        CatalogLookup lookup = firstResult((catalog, states) -> {
             for (CatalogState state : states) {
                 if (state.number() == key.state().number()
                         && state.id() == key.state().id()) {
@@ -317,7 +317,7 @@ public final class HistoryAnswers {
         if (lookup == null) {
             throw new Refusal(Errno.ESTALE, "the state of the catalog was pruned meanwhile: repeat the command");
         }
-        if (!new AskedPath(key.asker(), List.of()).hasPlace(lookup)) {
+        if (!new AskedPath(key.asker(), List.of()).reachesDirectory(lookup)) {
             throw OpenState.notFound();
         }
         return new OpenState(stores, lookup, key.asker());

@@ -125,7 +125,7 @@ final class OpenState implements AutoCloseable {
                         entry.ino(),
                         exact.copies().stream()
                                 .map(copy ->
-                                        new Copy(copy.store(), copy.record().place()))
+                                        new Copy(copy.store(), copy.record().location()))
                                 .toList());
                 bytes += inode.item().size();
             }

@@ -15,7 +15,7 @@ import org.scoutfs.ioctl.Asker;
 @FunctionalInterface
 interface PresentFiles {
     /** Returns those of the given inodes that exist. A file that the asker no longer owns counts as gone. */
-    Set<Long> among(List<Long> inos, Asker asker) throws FsException;
+    Set<Long> existing(List<Long> inos, Asker asker) throws FsException;
 
     static PresentFiles of(Volume volume) {
         return (inos, asker) -> {

@@ -117,7 +117,7 @@ final class Deletions {
                 if (++failures == MAX_FAILURES) {
                     throw e;
                 }
-                report.problem("cannot remove " + report.where(entry.object.name()) + ": " + Reason.of(e));
+                report.problem("cannot remove " + report.fullName(entry.object.name()) + ": " + Reason.of(e));
             }
         }
     }

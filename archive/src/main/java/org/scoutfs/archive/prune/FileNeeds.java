@@ -139,9 +139,9 @@ final class FileNeeds {
         }
         CopyLocation packed = copy.packed();
         if (packed == null) {
-            return record.place().object().equals(copy.object().name());
+            return record.location().object().equals(copy.object().name());
         }
-        CopyLocation.Part named = record.place().in();
+        CopyLocation.Part named = record.location().in();
 
         if (named == null || !record.object().equals(packed.name())) {
             return false;
@@ -149,7 +149,7 @@ final class FileNeeds {
         // If the record does not lead to its contents, a move list is lost or damaged, and this may be the only copy.
         return named.equals(packed.in())
                 || named.isInPack()
-                        && (chains.from(named).contains(packed.in())
+                        && (chains.chainFrom(named).contains(packed.in())
                                 || !chains.leadsTo(named, StateNeeds.digest(packed.name())));
     }
 
@@ -160,7 +160,7 @@ final class FileNeeds {
             return false;
         }
         try {
-            return store.inspect(record.place()).modifiedSeconds() <= written;
+            return store.inspect(record.location()).modifiedSeconds() <= written;
         } catch (ObjectException e) {
             return true;
         }

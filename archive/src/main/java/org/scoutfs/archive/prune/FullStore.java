@@ -80,7 +80,7 @@ final class FullStore {
 
     private boolean isFull() throws IOException {
         for (int i = 0; i < PROBES; i++) {
-            if (store.takesObjects()) {
+            if (store.acceptsSmallObject()) {
                 return false;
             }
             if (store.clockSeconds().isEmpty()) {

@@ -72,7 +72,7 @@ final class MoveChains {
      * Returns a location and all locations that its contents were moved to afterwards. After a killed prune, more than
      * one of them may exist.
      */
-    List<CopyLocation.Part> from(CopyLocation.Part first) throws IOException {
+    List<CopyLocation.Part> chainFrom(CopyLocation.Part first) throws IOException {
         List<CopyLocation.Part> chain = new ArrayList<>();
         for (CopyLocation.Part part = first;
                 part != null && chain.size() <= MovedObjects.MAX_HOPS;
@@ -84,7 +84,7 @@ final class MoveChains {
 
     /** Returns whether following the moves from a location leads to a pack that exists. */
     boolean leadsToPack(CopyLocation.Part first) throws IOException {
-        for (CopyLocation.Part part : from(first)) {
+        for (CopyLocation.Part part : chainFrom(first)) {
             if (pack(part.object()).info != null) {
                 return true;
             }
@@ -99,7 +99,7 @@ final class MoveChains {
      * @param digest the digest of the contents, as {@link StateNeeds#digest} returns it
      */
     boolean leadsTo(CopyLocation.Part first, String digest) throws IOException {
-        for (CopyLocation.Part part : from(first)) {
+        for (CopyLocation.Part part : chainFrom(first)) {
             ObjectStorage.Info pack = pack(part.object()).info;
             if (pack != null) {
                 Map<CopyLocation.Part, String> index = part.equals(first) ? Map.of() : index(pack);
@@ -117,7 +117,8 @@ final class MoveChains {
         Map<CopyLocation.Part, String> index = new HashMap<>();
         try {
             PackIndex.read(store.storage(), pack)
-                    .forEach(place -> index.put(Objects.requireNonNull(place.in()), StateNeeds.digest(place.name())));
+                    .forEach(location ->
+                            index.put(Objects.requireNonNull(location.in()), StateNeeds.digest(location.name())));
         } catch (IOException e) {
             // The sweep reports a pack whose index cannot be read. Here the move list is assumed to be right.
             store.checkPresent();
@@ -130,7 +131,7 @@ final class MoveChains {
     }
 
     /** Clears the caches. Call it after packs or move lists have changed. */
-    void forget() {
+    void clearCaches() {
         packs.clear();
         indexes.clear();
     }

@@ -69,7 +69,7 @@ final class NextState {
      * history. Always false in the first history, in which an older version of ScoutFS may have mixed several
      * histories.
      */
-    boolean isNoFile(long ino) throws FsException, IOException {
+    boolean isNotRegularFile(long ino) throws FsException, IOException {
         LatestState base = firstState > 0 ? base() : null;
         CatalogInode inode = base == null ? null : base.inode(ino);
         return inode != null && !Modes.isRegular(inode.item().mode());
@@ -105,7 +105,7 @@ final class NextState {
      * Throws if an agent has started since prune assumed that none runs. Call it after the decisions, and before the
      * deletions that follow from them.
      */
-    void confirm() throws IOException {
+    void checkNoAgentStarted() throws IOException {
         // The lock is checked first, because an agent publishes its state before it unlocks the store.
         if (!besideAgent
                 && (store.isLocked() || !Objects.equals(catalog.latest(), latest == null ? null : latest.state()))) {

@@ -90,7 +90,7 @@ final class Orphans {
      * back from a backup.
      */
     void removeMoveLists(StateNeeds states, MoveChains chains) throws FsException, IOException {
-        chains.forget();
+        chains.clearCaches();
         StateNeeds.Cursor named = states.cursor();
         forEach(MovedObjects.PREFIX, list -> {
             String pack = list.name().substring(MovedObjects.PREFIX.length());

@@ -82,12 +82,12 @@ final class PackShrinker {
         this.mode = allowed ? Mode.UNCHECKED : Mode.OFF;
     }
 
-    private static CopyLocation.Part part(CopyLocation place) {
-        return Objects.requireNonNull(place.in());
+    private static CopyLocation.Part part(CopyLocation location) {
+        return Objects.requireNonNull(location.in());
     }
 
-    static long bytes(List<CopyLocation> places) {
-        return places.stream().mapToLong(place -> part(place).bytes()).sum();
+    static long bytes(List<CopyLocation> locations) {
+        return locations.stream().mapToLong(location -> part(location).bytes()).sum();
     }
 
     /**
@@ -96,7 +96,7 @@ final class PackShrinker {
      * @param hasMoved whether a prune was killed after it had written the pack's move list
      */
     void offer(Pack pack, boolean hasMoved) throws FsException, IOException {
-        if (hasMoved && isOn() && isCopied(pack)) {
+        if (hasMoved && isEnabled() && isCopied(pack)) {
             deletions.add(pack.deletion());
             // Delete the old pack now, before the new copy can be moved again.
             deletions.flush();
@@ -115,11 +115,11 @@ final class PackShrinker {
         }
     }
 
-    private boolean isOn() throws IOException {
+    private boolean isEnabled() throws IOException {
         if (mode == Mode.UNCHECKED) {
             mode = Mode.ON;
             for (AgentStatuses.Status status : store.statuses().list()) {
-                if (status.mayStillRun(now) && !status.knows(ArchiveStore.MOVES_VERSION)) {
+                if (status.mayStillRun(now) && !status.supportsVersion(ArchiveStore.MOVES_VERSION)) {
                     report.line("packs are not shrunk: the agent " + status.agent() + " is of an earlier release and"
                             + " would not find the moved contents; upgrade it, and prune again an hour later");
                     mode = Mode.OFF;
@@ -134,12 +134,12 @@ final class PackShrinker {
         try {
             SortedMap<Long, CopyLocation.Part> moved = store.moved().read(pack.info.name());
             List<CopyLocation> copies = new ArrayList<>();
-            for (CopyLocation place : pack.needed) {
-                CopyLocation.Part to = moved.get(part(place).offset());
+            for (CopyLocation location : pack.needed) {
+                CopyLocation.Part to = moved.get(part(location).offset());
                 if (to == null || to.object().equals(pack.info.name())) {
                     return false;
                 }
-                copies.add(new CopyLocation(place.name(), to));
+                copies.add(new CopyLocation(location.name(), to));
             }
             SmallObjects.readExactly(store.storage(), copies);
             return dryRun || store.moved().confirm(pack.info.name(), moved);
@@ -152,7 +152,7 @@ final class PackShrinker {
     private void add(Pack pack) throws FsException, IOException {
         long bytes = bytes(pack.needed);
         if (groupBytes + bytes > PackWriter.FULL_BYTES || groupObjects + pack.needed.size() > MAX_OBJECTS) {
-            finish();
+            shrinkQueued();
         }
         group.add(pack);
         groupBytes += bytes;
@@ -160,12 +160,12 @@ final class PackShrinker {
     }
 
     /** Moves the needed objects of the queued packs into one new pack, and deletes the old packs. */
-    void finish() throws FsException, IOException {
+    void shrinkQueued() throws FsException, IOException {
         List<Pack> packs = List.copyOf(group);
         group.clear();
         groupBytes = 0;
         groupObjects = 0;
-        if (packs.isEmpty() || !isOn()) {
+        if (packs.isEmpty() || !isEnabled()) {
             return;
         }
         // Pending deletions come first, because they free space without needing any.
@@ -178,13 +178,13 @@ final class PackShrinker {
 
     private List<Pack> announce(List<Pack> packs) {
         if (store.version() < ArchiveStore.MOVES_VERSION && !announced) {
-            report.line("would raise" + raising());
+            report.line("would raise" + describeVersionRaise());
         }
         announced = true;
         return packs;
     }
 
-    private String raising() {
+    private String describeVersionRaise() {
         return " the store " + store.location() + " to version " + ArchiveStore.MOVES_VERSION
                 + " in order to shrink packs; older versions of ScoutFS refuse such a store";
     }
@@ -196,23 +196,23 @@ final class PackShrinker {
      */
     private List<Pack> move(List<Pack> packs) throws FsException, IOException {
         List<Pack> copied = new ArrayList<>();
-        List<CopyLocation> places = new ArrayList<>();
+        List<CopyLocation> locations = new ArrayList<>();
         try {
-            write(packs, copied, places);
-            if (!places.isEmpty()) {
-                verify(places);
+            write(packs, copied, locations);
+            if (!locations.isEmpty()) {
+                verify(locations);
             }
         } catch (IOException e) {
             store.checkPresent();
             mode = Mode.OFF;
             report.problem(
                     "packs are not shrunk, since a new pack could not be written and read back: " + Reason.of(e));
-            if (!places.isEmpty()) {
-                store.storage().delete(List.of(places.getFirst().object()));
+            if (!locations.isEmpty()) {
+                store.storage().delete(List.of(locations.getFirst().object()));
             }
             return List.of();
         }
-        return copied.isEmpty() ? copied : writeLists(copied, places);
+        return copied.isEmpty() ? copied : writeLists(copied, locations);
     }
 
     /**
@@ -220,14 +220,14 @@ final class PackShrinker {
      *
      * @return the old packs that can be deleted
      */
-    private List<Pack> writeLists(List<Pack> copied, List<CopyLocation> places) throws FsException, IOException {
+    private List<Pack> writeLists(List<Pack> copied, List<CopyLocation> locations) throws FsException, IOException {
         // Another prune may have taken over, written these lists, and removed the new pack.
         deletions.check();
         if (store.version() < ArchiveStore.MOVES_VERSION) {
             store.raiseVersion(ArchiveStore.MOVES_VERSION);
-            report.line("raised" + raising());
+            report.line("raised" + describeVersionRaise());
         }
-        Iterator<CopyLocation> to = places.iterator();
+        Iterator<CopyLocation> to = locations.iterator();
         Map<String, SortedMap<Long, CopyLocation.Part>> lists = new HashMap<>();
         for (Pack pack : copied) {
             SortedMap<Long, CopyLocation.Part> moved = new TreeMap<>();
@@ -242,8 +242,9 @@ final class PackShrinker {
                 if (store.moved().confirm(name, Objects.requireNonNull(lists.get(name)))) {
                     listed.add(pack);
                 } else {
-                    report.problem(report.where(name) + " stays, since " + report.where(MovedObjects.PREFIX + name)
-                            + " did not read back as it was written; check the store, and prune again");
+                    report.problem(
+                            report.fullName(name) + " stays, since " + report.fullName(MovedObjects.PREFIX + name)
+                                    + " did not read back as it was written; check the store, and prune again");
                 }
             }
             return listed;
@@ -255,18 +256,18 @@ final class PackShrinker {
     }
 
     /** Writes the needed objects of packs into a new pack. Skips the packs that cannot be read. */
-    private void write(List<Pack> packs, List<Pack> copied, List<CopyLocation> places) throws IOException {
+    private void write(List<Pack> packs, List<Pack> copied, List<CopyLocation> locations) throws IOException {
         try (PackWriter writer = store.newFullerPack(now)) {
             for (Pack pack : packs) {
                 List<PackWriter.Encoded> copies = read(pack);
                 for (PackWriter.Encoded copy : copies) {
-                    places.add(writer.add(copy));
+                    locations.add(writer.add(copy));
                 }
                 if (!copies.isEmpty()) {
                     copied.add(pack);
                 }
             }
-            if (!places.isEmpty()) {
+            if (!locations.isEmpty()) {
                 writer.finish();
             }
         }
@@ -281,14 +282,14 @@ final class PackShrinker {
             return List.of();
         } catch (IOException e) {
             store.checkPresent();
-            report.problem(report.where(pack.info.name()) + " is not shrunk, since it cannot be read: " + Reason.of(e)
-                    + "; 'scoutfs archive verify' finds the files");
+            report.problem(report.fullName(pack.info.name()) + " is not shrunk, since it cannot be read: "
+                    + Reason.of(e) + "; 'scoutfs archive verify' finds the files");
             return List.of();
         }
     }
 
-    private void verify(List<CopyLocation> places) throws IOException {
-        store.storage().makeDurable(places.getFirst().object());
-        SmallObjects.readExactly(store.storage(), places);
+    private void verify(List<CopyLocation> locations) throws IOException {
+        store.storage().makeDurable(locations.getFirst().object());
+        SmallObjects.readExactly(store.storage(), locations);
     }
 }

@@ -71,7 +71,7 @@ public final class Prune {
         this.store = store;
         this.host = host;
         this.options = options;
-        this.sweeper = store.way(Sweeper.class, Sweeper.OBJECTS);
+        this.sweeper = store.implementationOf(Sweeper.class, Sweeper.OBJECTS);
         this.memoryBytes = memoryBytes;
         this.catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
         this.report = new Report(log, store.location(), options.dryRun());
@@ -144,7 +144,7 @@ public final class Prune {
         try {
             removeContents(states, lock, now, store.isLocked());
         } catch (NextState.AgentStartedException e) {
-            report.restart();
+            report.resetKept();
             removeContents(states, lock, now, true);
         }
     }
@@ -176,7 +176,7 @@ public final class Prune {
 
             Deletions.Guard guard = () -> {
                 checkVolume();
-                next.confirm();
+                next.checkNoAgentStarted();
                 lock.check();
             };
             Deletions deletions = new Deletions(store, report, guard, options.dryRun());
@@ -225,7 +225,7 @@ public final class Prune {
         }
         String why = result.objects + result.moved + pruned.bytes() == 0
                 ? ""
-                : store.storage().keepsDeleted();
+                : store.storage().whyDeleteFreesNothing();
         if (!why.isEmpty()) {
             report.line("the bytes are not freed: " + why);
         }

@@ -22,7 +22,7 @@ public final class Report {
     }
 
     /** Returns the full name of an object, with the store's location, for use in messages. */
-    public String where(String object) {
+    public String fullName(String object) {
         return location + "/" + object;
     }
 
@@ -42,7 +42,7 @@ public final class Report {
     }
 
     /** Resets the count of kept copies, because all objects are about to be checked again. */
-    void restart() {
+    void resetKept() {
         kept = 0;
     }
 
@@ -52,12 +52,12 @@ public final class Report {
         moved += entry.moved();
         if (dryRun) {
             line((entry.moved() == 0 ? "would remove " : "would repack ")
-                    + where(entry.object().name()));
+                    + fullName(entry.object().name()));
         }
     }
 
     /** Counts copies in a tar file on tape that were noted as obsolete. A repack leaves them out from now on. */
-    public void noted(String archive, long copies, long copyBytes) {
+    public void countObsoleteOnTape(String archive, long copies, long copyBytes) {
         objects += copies;
         bytes += copyBytes;
         if (dryRun && copies > 0) {

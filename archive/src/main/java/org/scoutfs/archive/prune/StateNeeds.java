@@ -51,8 +51,8 @@ final class StateNeeds implements AutoCloseable {
 
     void add(@Nullable ArchiveRecord record) throws IOException {
         if (record != null) {
-            CopyLocation.Part in = record.place().in();
-            named.add(key(record.place().object(), in == null ? 0 : in.offset()) + digest(record.object()));
+            CopyLocation.Part in = record.location().in();
+            named.add(key(record.location().object(), in == null ? 0 : in.offset()) + digest(record.object()));
         }
     }
 
@@ -79,7 +79,7 @@ final class StateNeeds implements AutoCloseable {
             boolean found = packs.contains(words[0]);
             if (listed.contains(MovedObjects.PREFIX + words[0])) {
                 CopyLocation.Part first = new CopyLocation.Part(words[0], HexFormat.fromHexDigitsToLong(words[1]), 0);
-                for (CopyLocation.Part part : chains.from(first)) {
+                for (CopyLocation.Part part : chains.chainFrom(first)) {
                     moved.add(key(part.object(), part.offset()));
                 }
                 found = chains.leadsTo(first, words[2]);

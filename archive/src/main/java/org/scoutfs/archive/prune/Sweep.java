@@ -36,7 +36,7 @@ public final class Sweep {
     private final NextState next;
     private final UnindexedPacks unindexed;
     private final Deletions deletions;
-    private final PackShrinker repacker;
+    private final PackShrinker shrinker;
     private final FullStore full;
     private final Report report;
 
@@ -65,7 +65,7 @@ public final class Sweep {
         this.next = next;
         this.unindexed = unindexed;
         this.deletions = deletions;
-        this.repacker = repacker;
+        this.shrinker = repacker;
         this.full = full;
         this.report = report;
     }
@@ -81,22 +81,22 @@ public final class Sweep {
             boolean old = object.modifiedSeconds() <= cutOff;
             LargeName name = LargeName.parse(object.name());
             if (name != null && old) {
-                own(object, name);
+                sweepOwnObject(object, name);
             } else if (name != null) {
                 report.kept(1);
             } else if (old && PACK.matcher(object.name()).matches()) {
-                pack(object, moved.contains(MovedObjects.PREFIX + object.name()));
+                sweepPack(object, moved.contains(MovedObjects.PREFIX + object.name()));
             } else if (old && object.name().equals(PROBE)) {
                 deletions.addUncounted(object);
             }
         });
         deletions.flush();
-        repacker.finish();
+        shrinker.shrinkQueued();
         full.reportGivenUp();
         reportWaiting();
     }
 
-    private void own(ObjectStorage.Info object, LargeName name) throws FsException, IOException {
+    private void sweepOwnObject(ObjectStorage.Info object, LargeName name) throws FsException, IOException {
         long waitingBefore = waiting;
         boolean needed = named.needs(object.name()) || isNeeded(new Copy(name.ino(), name.version(), object, null));
         if (!needed || full.givesUp(object, List.of(name.ino()))) {
@@ -111,17 +111,17 @@ public final class Sweep {
      * Returns whether a state or a file needs a copy. This is for other {@link Sweeper}s, which must ask in the order
      * of the locations' {@linkplain #key keys}.
      */
-    public boolean needs(CopyLocation.Part place, Copy copy) throws FsException, IOException {
-        return named.needs(place) || isNeeded(copy);
+    public boolean needs(CopyLocation.Part location, Copy copy) throws FsException, IOException {
+        return named.needs(location) || isNeeded(copy);
     }
 
     /** Returns the sort key of a location. It ends with a space. */
-    public static String key(CopyLocation.Part place) {
-        return StateNeeds.key(place.object(), place.offset());
+    public static String key(CopyLocation.Part location) {
+        return StateNeeds.key(location.object(), location.offset());
     }
 
     /** Throws if the decisions made so far are no longer valid. */
-    public void confirm() throws FsException, IOException {
+    public void checkDecisionsValid() throws FsException, IOException {
         deletions.check();
     }
 
@@ -134,7 +134,7 @@ public final class Sweep {
 
     private boolean isNeeded(Copy copy) throws FsException, IOException {
         // Checked first, because opening a FIFO would block.
-        if (next.isNoFile(copy.ino())) {
+        if (next.isNotRegularFile(copy.ino())) {
             return false;
         }
         FileNeeds.Verdict verdict = files.decide(copy);
@@ -145,19 +145,19 @@ public final class Sweep {
         return verdict == FileNeeds.Verdict.NEEDED;
     }
 
-    private void pack(ObjectStorage.Info pack, boolean hasMoved) throws FsException, IOException {
+    private void sweepPack(ObjectStorage.Info pack, boolean hasMoved) throws FsException, IOException {
         List<CopyLocation> index = index(pack);
         if (index == null) {
             return;
         }
         long waitingBefore = waiting;
         List<CopyLocation> needed = new ArrayList<>();
-        for (CopyLocation place : index) {
-            ObjectName name = place.name();
-            if (named.needs(Objects.requireNonNull(place.in()))
+        for (CopyLocation location : index) {
+            ObjectName name = location.name();
+            if (named.needs(Objects.requireNonNull(location.in()))
                     || states.isLost(name)
-                    || isNeeded(new Copy(name.ino(), name.version(), pack, place))) {
-                needed.add(place);
+                    || isNeeded(new Copy(name.ino(), name.version(), pack, location))) {
+                needed.add(location);
             }
         }
         if (needed.isEmpty() || givesUp(pack, needed)) {
@@ -167,7 +167,7 @@ public final class Sweep {
         }
         report.kept(needed.size());
         if (!pack.cold()) {
-            repacker.offer(new PackShrinker.Pack(pack, needed, index.size(), PackShrinker.bytes(index)), hasMoved);
+            shrinker.offer(new PackShrinker.Pack(pack, needed, index.size(), PackShrinker.bytes(index)), hasMoved);
         }
     }
 
@@ -176,9 +176,10 @@ public final class Sweep {
      * their readers would not find the note about the pack.
      */
     private boolean givesUp(ObjectStorage.Info pack, List<CopyLocation> needed) throws FsException, IOException {
-        return needed.stream().noneMatch(place -> states.isLost(place.name()))
+        return needed.stream().noneMatch(location -> states.isLost(location.name()))
                 && full.givesUp(
-                        pack, needed.stream().map(place -> place.name().ino()).toList());
+                        pack,
+                        needed.stream().map(location -> location.name().ino()).toList());
     }
 
     /** Returns the index of a pack. If it cannot be read, keeps or deletes the pack as a whole and returns null. */
@@ -186,16 +187,17 @@ public final class Sweep {
         try {
             return PackIndex.read(store.storage(), pack);
         } catch (ColdObjectException | DamagedObjectException e) {
-            withoutIndex(pack, e);
+            sweepUnindexedPack(pack, e);
         } catch (IOException e) {
             store.checkPresent();
             report.kept(1);
-            report.problem("cannot read " + report.where(pack.name()) + ": " + Reason.of(e) + "; it is left as it is");
+            report.problem(
+                    "cannot read " + report.fullName(pack.name()) + ": " + Reason.of(e) + "; it is left as it is");
         }
         return null;
     }
 
-    private void withoutIndex(ObjectStorage.Info pack, ObjectException failure) throws FsException, IOException {
+    private void sweepUnindexedPack(ObjectStorage.Info pack, ObjectException failure) throws FsException, IOException {
         boolean needed = named.needs(pack.name());
         String why = needed
                 ? ""
@@ -210,7 +212,7 @@ public final class Sweep {
         if (failure instanceof DamagedObjectException) {
             report.problem(failure.getMessage() + "; it is left as it is");
         } else if (!needed) {
-            report.line("kept " + report.where(pack.name()) + ": it is cold and has no warm index, and " + why);
+            report.line("kept " + report.fullName(pack.name()) + ": it is cold and has no warm index, and " + why);
         }
     }
 }

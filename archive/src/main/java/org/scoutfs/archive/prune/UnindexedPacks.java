@@ -106,9 +106,9 @@ final class UnindexedPacks implements AutoCloseable {
     }
 
     private void add(@Nullable ArchiveRecord record) throws IOException {
-        CopyLocation.Part in = record == null ? null : record.place().in();
+        CopyLocation.Part in = record == null ? null : record.location().in();
         if (in != null && in.isInPack()) {
-            for (CopyLocation.Part part : chains.from(in)) {
+            for (CopyLocation.Part part : chains.chainFrom(in)) {
                 recorded.add(part.object() + " ");
             }
         }

@@ -30,7 +30,7 @@ import org.scoutfs.libc.NameText;
  * archived there, and where. It is one line of {@code key=value} words; readers ignore unknown keys.
  *
  * @param store the id of the store
- * @param place the location of the copy
+ * @param location the location of the copy
  * @param size the size of the file at that data version
  * @param mtime the modification time of the file at that data version
  * @param archivedSeconds the Unix time at which the copy was made
@@ -39,7 +39,7 @@ import org.scoutfs.libc.NameText;
  */
 public record ArchiveRecord(
         long store,
-        CopyLocation place,
+        CopyLocation location,
         long size,
         Timespec mtime,
         long archivedSeconds,
@@ -50,13 +50,13 @@ public record ArchiveRecord(
             Pattern.compile(Pattern.quote(ArchiveStore.RECORD) + "(\\.\\p{XDigit}{16})?");
 
     /** Creates a record without sums. */
-    public ArchiveRecord(long store, CopyLocation place, long size, Timespec mtime, long archivedSeconds) {
-        this(store, place, size, mtime, archivedSeconds, "", "");
+    public ArchiveRecord(long store, CopyLocation location, long size, Timespec mtime, long archivedSeconds) {
+        this(store, location, size, mtime, archivedSeconds, "", "");
     }
 
     /** Creates the record for contents that were just written to a store. */
-    public ArchiveRecord(ArchiveStore store, CopyLocation place, VolumeFile.State state, HostClock clock) {
-        this(store.id(), place, state.size(), state.mtime(), clock.wallTime().seconds());
+    public ArchiveRecord(ArchiveStore store, CopyLocation location, VolumeFile.State state, HostClock clock) {
+        this(store.id(), location, state.size(), state.mtime(), clock.wallTime().seconds());
     }
 
     /**
@@ -70,19 +70,19 @@ public record ArchiveRecord(
 
     /** Returns the interim copy of a file in one store, or null if it has none or its record has superseded it. */
     public static @Nullable ArchiveRecord interim(long ino, VolumeFile file, ArchiveStore store) throws FsException {
-        return later(own(file.record(interimName(store)), ino, store), of(ino, file, store));
+        return later(parseIfOwn(file.record(interimName(store)), ino, store), of(ino, file, store));
     }
 
     /**
      * Returns the record for one store from an inode of the catalog, like {@link #of(long, VolumeFile, ArchiveStore)}.
      */
     public static @Nullable ArchiveRecord of(long ino, CatalogInode inode, ArchiveStore store) {
-        return own(attribute(inode, store.recordName()), ino, store);
+        return parseIfOwn(attribute(inode, store.recordName()), ino, store);
     }
 
     /** Returns the interim copy from an inode of the catalog, like {@link #interim(long, VolumeFile, ArchiveStore)}. */
     public static @Nullable ArchiveRecord interim(long ino, CatalogInode inode, ArchiveStore store) {
-        return later(own(attribute(inode, interimName(store)), ino, store), of(ino, inode, store));
+        return later(parseIfOwn(attribute(inode, interimName(store)), ino, store), of(ino, inode, store));
     }
 
     private static @Nullable ArchiveRecord later(@Nullable ArchiveRecord one, @Nullable ArchiveRecord than) {
@@ -100,7 +100,7 @@ public record ArchiveRecord(
     }
 
     /** Parses a record. Returns null if the text is not a record, or belongs to another file or store. */
-    public static @Nullable ArchiveRecord own(@Nullable String text, long ino, ArchiveStore store) {
+    public static @Nullable ArchiveRecord parseIfOwn(@Nullable String text, long ino, ArchiveStore store) {
         ArchiveRecord record = parse(text);
         return record != null && record.isFor(ino, store.id()) ? record : null;
     }
@@ -130,7 +130,7 @@ public record ArchiveRecord(
     }
 
     public ObjectName object() {
-        return place.name();
+        return location.name();
     }
 
     /**
@@ -138,12 +138,12 @@ public record ArchiveRecord(
      * file.
      */
     public static @Nullable ArchiveRecord of(long ino, VolumeFile file, ArchiveStore store) throws FsException {
-        return own(file.record(store.recordName()), ino, store);
+        return parseIfOwn(file.record(store.recordName()), ino, store);
     }
 
     /** Returns the record for one store from a file's facts, like {@link #of(long, VolumeFile, ArchiveStore)}. */
     public static @Nullable ArchiveRecord of(FileFacts file, ArchiveStore store) {
-        return own(file.attribute(store.recordName()), file.ino(), store);
+        return parseIfOwn(file.attribute(store.recordName()), file.ino(), store);
     }
 
     /** Returns the name of the record attribute for a store of version 3 or later. */
@@ -195,7 +195,7 @@ public record ArchiveRecord(
     }
 
     public String text() {
-        CopyLocation.Part in = place.in();
+        CopyLocation.Part in = location.in();
         return String.format(
                 Locale.ROOT,
                 "v=1 store=%s object=%s size=%d mtime=%d.%09d archived=%d%s%s%s",
@@ -250,7 +250,7 @@ public record ArchiveRecord(
 
     /** Returns this record with the given values for {@code sha256} and {@code earlierSum}. */
     public ArchiveRecord withSums(String ofContents, String earlier) {
-        return new ArchiveRecord(store, place, size, mtime, archivedSeconds, ofContents, earlier);
+        return new ArchiveRecord(store, location, size, mtime, archivedSeconds, ofContents, earlier);
     }
 
     /**

@@ -34,7 +34,7 @@ public final class DamagedCopies {
      * match it.
      */
     private static String markValue(ArchiveRecord record) {
-        return record.archivedSeconds() + " " + record.place();
+        return record.archivedSeconds() + " " + record.location();
     }
 
     /** Whether the copy that a record of this file refers to is marked as damaged. */
@@ -51,7 +51,7 @@ public final class DamagedCopies {
             long ino = record.object().ino();
             store.damage()
                     .add(new DamageNotes.Note(
-                            ino, record.place().toString(), volume.name(ino) + ": " + failure.getMessage()));
+                            ino, record.location().toString(), volume.name(ino) + ": " + failure.getMessage()));
             mark(volume, store, ino, markValue(record));
         }
     }
@@ -84,19 +84,19 @@ public final class DamagedCopies {
         for (long ino : store.damage().inos()) {
             DamageNotes.Note note =
                     ino == DamageNotes.CATALOG ? null : store.damage().get(ino);
-            if (note != null && !review(volume, store, note)) {
+            if (note != null && !stillApplies(volume, store, note)) {
                 clear(volume, store, ino);
             }
         }
     }
 
     /** Returns whether a note still applies, and if so makes sure that the file has its mark. */
-    private static boolean review(Volume volume, ArchiveStore store, DamageNotes.Note note) {
+    private static boolean stillApplies(Volume volume, ArchiveStore store, DamageNotes.Note note) {
         try (VolumeFile file = volume.open(note.ino(), Volume.Access.READ)) {
             ArchiveRecord record = ArchiveRecord.of(note.ino(), file, store);
             if (record == null
                     || file.state().size() == 0
-                    || !record.place().toString().equals(note.place())) {
+                    || !record.location().toString().equals(note.place())) {
                 return false;
             }
             if (!markValue(record).equals(file.record(markName(store.id())))) {

@@ -58,7 +58,7 @@ public final class GivenSum {
     }
 
     /** Returns a phrase that says why a given sum is not accepted. It never quotes a value that is not a sum. */
-    public static String whyNot(String given, String sha256) {
+    public static String whyRejected(String given, String sha256) {
         if (!isSum(given)) {
             return FileFacts.GIVEN_SUM + " is not a SHA-256 of 64 hexadecimal digits; correct or remove it";
         }

@@ -127,7 +127,8 @@ public final class History {
     }
 
     /** Whether the last history in the control data of a retired store is still the volume's current history. */
-    public static boolean goesOn(Volume volume, long retired, ObjectStorage control) throws FsException, IOException {
+    public static boolean isStillCurrent(Volume volume, long retired, ObjectStorage control)
+            throws FsException, IOException {
         StoreHistory stored = StoreHistory.read(control);
         return stored != null
                 && stored.repair().equals(repair(volume))
@@ -276,7 +277,7 @@ public final class History {
         wentBack = false;
     }
 
-    private StoreHistory present() throws IOException {
+    private StoreHistory requireConfirmed() throws IOException {
         StoreHistory present = confirmed;
         if (present == null) {
             throw new IOException("another agent has archived into " + store.location() + " meanwhile");
@@ -286,7 +287,7 @@ public final class History {
 
     /** Returns the number of the first state of the current history. Lower numbers belong to earlier histories. */
     public int firstState() throws IOException {
-        return present().firstState();
+        return requireConfirmed().firstState();
     }
 
     /**
@@ -294,7 +295,7 @@ public final class History {
      * are gone.
      */
     public long checksSeq() throws IOException {
-        return present().checksSeq();
+        return requireConfirmed().checksSeq();
     }
 
     /** Returns the position that was saved last. */
@@ -309,7 +310,7 @@ public final class History {
         volume.sync();
         lock.lock();
         try {
-            StoreHistory _ = present();
+            StoreHistory _ = requireConfirmed();
             checkPosition();
             store.savePosition(next);
             position = next;
@@ -324,7 +325,7 @@ public final class History {
      * @param now confirms without waiting for that minute, for an agent that is about to end
      */
     public void confirmPosition(boolean now) throws FsException, IOException {
-        if (!position.equals(present().position())
+        if (!position.equals(requireConfirmed().position())
                 && (now || host.clock().nanoTime() - confirmedNanos >= CONFIRM_NANOS)) {
             confirm();
         }
@@ -337,7 +338,7 @@ public final class History {
     public void confirm() throws FsException, IOException {
         lock.lock();
         try {
-            StoreHistory own = present();
+            StoreHistory own = requireConfirmed();
             store.checkOwner();
             StoreHistory stored = StoreHistory.read(store.storage());
             if (stored == null || whyBroken(volume, store, stored) != null || stored.firstState() != own.firstState()) {

@@ -77,7 +77,7 @@ public final class Ownership {
 
     /** Checks that a volume may stage from a store: it owns the store, or the store is lent to it. */
     public static void requireReader(Volume volume, String mountPath, ArchiveStore store) throws FsException {
-        if (isOwner(volume, store) || store.isReadBy(volume.fsid())) {
+        if (isOwner(volume, store) || store.allowsReader(volume.fsid())) {
             return;
         }
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {

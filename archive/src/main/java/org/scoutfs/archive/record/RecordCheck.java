@@ -82,10 +82,11 @@ public final class RecordCheck {
         for (long ino : inos) {
             try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
                 String text = file.record(store.recordName());
-                ArchiveRecord record = ArchiveRecord.own(text, ino, store);
+                ArchiveRecord record = ArchiveRecord.parseIfOwn(text, ino, store);
                 if (record == null
                         ? NONE.equals(text)
-                        : !presentPacks.contains(record.place().object()) && drops(file, record, presentPacks)) {
+                        : !presentPacks.contains(record.location().object())
+                                && dropIfMissing(file, record, presentPacks)) {
                     dropped.add(ino);
                 }
             } catch (FsException e) {
@@ -98,10 +99,10 @@ public final class RecordCheck {
         return dropped;
     }
 
-    private boolean drops(VolumeFile file, ArchiveRecord record, Set<String> presentPacks)
+    private boolean dropIfMissing(VolumeFile file, ArchiveRecord record, Set<String> presentPacks)
             throws FsException, IOException {
         try {
-            String object = store.inspect(record.place()).name();
+            String object = store.inspect(record.location()).name();
             if (object.startsWith(PackWriter.PREFIX)) {
                 presentPacks.add(object);
             }

@@ -18,7 +18,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  */
 public final class AgedFiles {
     /** The default number of files that a scan remembers. */
-    public static final int ROOM = 100_000;
+    public static final int MAX_REMEMBERED = 100_000;
     /** The maximum time between two scans of all files. There is one each day in any case, because clocks can jump. */
     private static final long ALL_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
@@ -82,10 +82,10 @@ public final class AgedFiles {
             return true;
         }
         releaser.loadUses();
-        Scan all = scan == null ? new Scan(in(afterSeconds)) : scan;
+        Scan all = scan == null ? new Scan(nanosAfter(afterSeconds)) : scan;
         // After a failure the scan restarts, so that one file that always fails does not keep earlier ones online.
         scan = null;
-        long pauseNanos = in(TURN_SECONDS);
+        long pauseNanos = nanosAfter(TURN_SECONDS);
         boolean complete = releaser.walk().releaseEach(all.from, afterSeconds, (file, result) -> {
             all.note(file, result);
             return clock.nanoTime() - pauseNanos < 0;
@@ -116,10 +116,10 @@ public final class AgedFiles {
     }
 
     private Due due(long ino, Releaser.Result result) {
-        return new Due(in(result.keptSeconds()), ino);
+        return new Due(nanosAfter(result.keptSeconds()), ino);
     }
 
-    private long in(long seconds) {
+    private long nanosAfter(long seconds) {
         return clock.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(seconds, ALL_SECONDS));
     }
 }

@@ -109,7 +109,7 @@ final class CheckResults {
             ArchiveRecord record = Objects.requireNonNull(file.current(store));
             try {
                 if (dryRun) {
-                    stores.call(store, () -> store.inspect(record.place()));
+                    stores.call(store, () -> store.inspect(record.location()));
                     continue;
                 }
                 StoredObject table = check.requireSound(file, store, record, early, parts);
@@ -120,7 +120,7 @@ final class CheckResults {
             } catch (ObjectException e) {
                 held = unsound(file, store, record, e);
             } catch (IOException e) {
-                requireOthers(e);
+                rethrowIfOnlyStore(e);
                 held = holds.storeDown(store.id(), e);
             }
         }
@@ -132,7 +132,7 @@ final class CheckResults {
             DamagedCopies.note(volume, store, record, why);
         }
         if (!(why instanceof UnreadableObjectException || why instanceof RewrittenObjectException)) {
-            refusals.remember(file, new Copy(store, record.place()));
+            refusals.remember(file, new Copy(store, record.location()));
         }
         return refusals.refuse(file.ino(), String.valueOf(why.getMessage()), !(why instanceof DamagedObjectException));
     }
@@ -163,7 +163,7 @@ final class CheckResults {
      * Rethrows a store's failure if that is the only store, or if the thread was interrupted. With several stores, the
      * files that do not need that store are still released.
      */
-    void requireOthers(IOException why) throws IOException {
+    void rethrowIfOnlyStore(IOException why) throws IOException {
         if (stores.all().size() == 1
                 || why instanceof InterruptedIOException
                         && Thread.currentThread().isInterrupted()) {

@@ -78,12 +78,12 @@ final class CopyCheck {
             EarlyChecks early,
             @Nullable List<VolumeFile.Range> freed)
             throws FsException, IOException {
-        Copy copy = new Copy(store, record.place());
+        Copy copy = new Copy(store, record.location());
         if (early.isSound(copy)) {
             return null;
         }
-        stores.run(store, () -> store.requireTrusted(record.place()));
-        Inspected object = durable(store, record.place());
+        stores.run(store, () -> store.requireTrusted(record.location()));
+        Inspected object = inspectAndMakeDurable(store, record.location());
         boolean damaged = file.isDamaged(record);
         LongPredicate reads = part -> damaged || needsReading(copy, part, object);
         // Opening a copy with only one part already reads it, so open it only if that part needs reading.
@@ -102,7 +102,7 @@ final class CopyCheck {
     /** Whether a part of a warm copy has to be read back. */
     boolean needsReading(Copy copy, long part, Inspected object) {
         return !object.accepted
-                && !copy.store().staged().isFresh(copy.place(), part, object.object, context.nowSeconds());
+                && !copy.store().staged().isFresh(copy.location(), part, object.object, context.nowSeconds());
     }
 
     /** Reads a copy back to verify it. Returns its checksums; null if it has become cold. */
@@ -113,19 +113,19 @@ final class CopyCheck {
         try (CopyReader object = stores.read(List.of(copy), CopyAccess.CHECK);
                 Arena arena = Arena.ofConfined()) {
             if (object.size() != state.size()) {
-                throw new DamagedObjectException("object " + copy.place().name() + " has " + object.size()
+                throw new DamagedObjectException("object " + copy.location().name() + " has " + object.size()
                         + " bytes of contents, but the file has " + state.size());
             }
             MemorySegment buffer = arena.allocate(Math.min(PART, object.size()));
             long part = 0;
-            for (VolumeFile.Range range : checked(file, freed)) {
+            for (VolumeFile.Range range : rangesToCheck(file, freed)) {
                 long end = Math.min(object.endPart(), (range.to() - 1) / PART + 1);
                 part = readParts(object, Math.max(part, range.from() / PART), end, reads, buffer);
             }
             return object.table();
         } catch (ColdObjectException e) {
             last.remove(copy.store());
-            stores.call(copy.store(), () -> copy.store().inspect(copy.place()));
+            stores.call(copy.store(), () -> copy.store().inspect(copy.location()));
             return null;
         }
     }
@@ -153,9 +153,9 @@ final class CopyCheck {
     /**
      * Inspects the object that holds a copy, and makes it durable. The result for a pack is cached for a few seconds.
      */
-    Inspected durable(ArchiveStore store, CopyLocation place) throws IOException {
+    Inspected inspectAndMakeDurable(ArchiveStore store, CopyLocation location) throws IOException {
         Inspected known = last.get(store);
-        CopyLocation.Part part = place.in();
+        CopyLocation.Part part = location.in();
         if (known != null
                 && part != null
                 && part.isInPack()
@@ -166,7 +166,7 @@ final class CopyCheck {
         }
         boolean accepts = stores.acceptsChecksum(store);
         Inspected inspected = stores.call(store, () -> {
-            ObjectStorage.Info found = store.inspect(place);
+            ObjectStorage.Info found = store.inspect(location);
             store.makeDurable(found);
             boolean accepted = !found.cold() && accepts && store.tables().hasWrittenChecksum(found);
             if (!found.cold() && !accepted) {
@@ -182,7 +182,8 @@ final class CopyCheck {
      * Returns the ranges of a file that have to be checked. Offline parts need no check, because the release cannot
      * lose them.
      */
-    private List<VolumeFile.Range> checked(FileStatus file, @Nullable List<VolumeFile.Range> freed) throws FsException {
+    private List<VolumeFile.Range> rangesToCheck(FileStatus file, @Nullable List<VolumeFile.Range> freed)
+            throws FsException {
         long size = file.state().size();
         if (file.state().offline() == 0) {
             return List.of(new VolumeFile.Range(0, size));
@@ -217,7 +218,7 @@ final class CopyCheck {
             // Stop if another process releases the file meanwhile, because the read would then wait for a recall.
             return FileComparison.firstDifference(
                     file,
-                    () -> table != null ? table : stores.call(store, () -> store.openTable(record.place())),
+                    () -> table != null ? table : stores.call(store, () -> store.openTable(record.location())),
                     record,
                     _ -> !context.isStopped() && file.state().offline() == 0);
         } catch (ColdObjectException e) {

@@ -84,7 +84,7 @@ final class EarlyChecks {
                 if (check.firstDifference(file, store, record, this, table) != null || context.isStopped()) {
                     return;
                 }
-                sound.add(new Copy(store, record.place()));
+                sound.add(new Copy(store, record.location()));
                 equal.add(record.object());
             }
         }
@@ -92,11 +92,11 @@ final class EarlyChecks {
 
     private void checkSmall(ArchiveContext context, CopyCheck check, List<FileStatus> files) throws FsException {
         for (ArchiveStore store : context.stores().all()) {
-            List<CopyLocation> places = files.stream()
+            List<CopyLocation> locations = files.stream()
                     .filter(file -> isEarly(context, file, store))
-                    .map(file -> Objects.requireNonNull(file.current(store)).place())
+                    .map(file -> Objects.requireNonNull(file.current(store)).location())
                     .toList();
-            for (SmallObjects group : SmallObjects.group(places)) {
+            for (SmallObjects group : SmallObjects.group(locations)) {
                 if (!context.stores().isDown(store) && !context.stores().isPaused(store)) {
                     checkGroup(context.stores(), check, store, group);
                 }
@@ -104,7 +104,7 @@ final class EarlyChecks {
         }
         Map<Long, SmallFile> contents = new HashMap<>();
         context.volume()
-                .small(files.stream().map(FileStatus::ino).toList(), ArchiveStore.RECORD)
+                .readSmall(files.stream().map(FileStatus::ino).toList(), ArchiveStore.RECORD)
                 .forEach(file -> contents.put(file.ino(), file));
         for (FileStatus file : files) {
             SmallFile read = contents.get(file.ino());
@@ -122,21 +122,22 @@ final class EarlyChecks {
         try {
             // Inspecting the last copy shows that the pack is long enough. A copy that prune has moved is checked
             // alone.
-            CopyCheck.Inspected pack = check.durable(store, group.places().getLast());
+            CopyCheck.Inspected pack =
+                    check.inspectAndMakeDurable(store, group.locations().getLast());
             if (pack.object().cold()
-                    || !pack.object().name().equals(group.places().getLast().object())) {
+                    || !pack.object().name().equals(group.locations().getLast().object())) {
                 return;
             }
             List<CopyLocation> unread = new ArrayList<>();
-            for (CopyLocation place : group.places()) {
-                if (check.needsReading(new Copy(store, place), 0, pack)) {
-                    unread.add(place);
+            for (CopyLocation location : group.locations()) {
+                if (check.needsReading(new Copy(store, location), 0, pack)) {
+                    unread.add(location);
                 } else {
-                    sound.add(new Copy(store, place));
+                    sound.add(new Copy(store, location));
                 }
             }
             for (SmallObjects some : SmallObjects.group(unread)) {
-                stores.call(store, () -> some.read(store)).forEach(one -> sound.add(new Copy(store, one.place())));
+                stores.call(store, () -> some.read(store)).forEach(one -> sound.add(new Copy(store, one.location())));
             }
         } catch (IOException e) {
             // Ignored: the later check of each file reports the failure.

@@ -69,7 +69,7 @@ public final class NamedReleases {
      * Returns " in " and the names of the stores that lack a copy of the file, if other stores have one; else an empty
      * string.
      */
-    private String whereNot(long ino) throws FsException {
+    private String lackingStoresText(long ino) throws FsException {
         FileStatus file = releaser.statuses().read(ino);
         return file == null || file.copies().isEmpty() || file.lacking().isEmpty()
                 ? ""
@@ -82,7 +82,7 @@ public final class NamedReleases {
         String problem = switch (result.outcome()) {
             case RELEASED, NOTHING -> null;
             case REFUSED -> ""; // the releaser has logged the reason
-            case NOT_ARCHIVED -> "its present version is not archived" + whereNot(ino);
+            case NOT_ARCHIVED -> "its present version is not archived" + lackingStoresText(ino);
             case STORE_DOWN -> "one of its stores does not answer";
             case KEPT -> "it is being staged";
             case EXECUTED -> "it is being executed";

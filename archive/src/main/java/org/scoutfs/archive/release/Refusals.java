@@ -84,7 +84,7 @@ final class Refusals {
     private @Nullable IOException failureOfTrust(Copy copy) {
         try {
             context.stores().callBriefly(copy.store(), () -> {
-                copy.store().requireTrusted(copy.place());
+                copy.store().requireTrusted(copy.location());
                 return true;
             });
             return null;
@@ -114,7 +114,7 @@ final class Refusals {
         for (long ino : log.troubles().of(ArchiveTrouble.RELEASING)) {
             if (ino != RuleBook.TROUBLE && isObsolete(ino)) {
                 refused.remove(ino);
-                log.troubles().over(ArchiveTrouble.RELEASING, ino);
+                log.troubles().clear(ArchiveTrouble.RELEASING, ino);
             }
         }
     }

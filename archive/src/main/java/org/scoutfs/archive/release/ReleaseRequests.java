@@ -82,7 +82,7 @@ public final class ReleaseRequests {
                         .forEach(mark -> changes.add(AttributeChange.remove(file.ino(), mark)));
             }
         }
-        book.indexes().change(changes, book::failed);
+        book.indexes().change(changes, book::reportFailure);
     }
 
     /** Returns the failure mark that ends a request; null if the request is done, or keeps waiting. */

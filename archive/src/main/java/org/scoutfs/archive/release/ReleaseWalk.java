@@ -24,7 +24,7 @@ public final class ReleaseWalk {
     private final AgentLog log;
 
     /** The position in the index at which the last release for space ended. */
-    private SeqEntry hand = ChangeIndex.START;
+    private SeqEntry resumeAt = ChangeIndex.START;
 
     /** Receives the result of each file of a walk. */
     @FunctionalInterface
@@ -34,7 +34,7 @@ public final class ReleaseWalk {
          *
          * @return whether the walk continues
          */
-        boolean goOn(SeqEntry file, Result result);
+        boolean shouldContinue(SeqEntry file, Result result);
     }
 
     ReleaseWalk(Volume volume, Releaser releaser, AgentLog log) {
@@ -55,10 +55,10 @@ public final class ReleaseWalk {
         long[] freed = {0};
         Seen enough = (file, result) -> {
             freed[0] += result.blocks() * VolumeFile.BLOCK;
-            hand = ChangeIndex.after(file.seq(), file.ino());
+            resumeAt = ChangeIndex.after(file.seq(), file.ino());
             return freed[0] < bytes;
         };
-        SeqEntry start = hand;
+        SeqEntry start = resumeAt;
         if (releaseBetween(start, END, keepSeconds, enough)) {
             releaseBetween(ChangeIndex.START, start, keepSeconds, enough);
         }
@@ -82,7 +82,7 @@ public final class ReleaseWalk {
                 if (!isBefore(file, end)) {
                     return true;
                 }
-                if (releaser.isStopped() || !seen.goOn(file, releaser.release(file.ino(), keepSeconds))) {
+                if (releaser.isStopped() || !seen.shouldContinue(file, releaser.release(file.ino(), keepSeconds))) {
                     return false;
                 }
             }

@@ -174,7 +174,7 @@ public final class Releaser {
                     stores.run(store, store.uses()::load);
                 }
             } catch (IOException e) {
-                checks.requireOthers(e);
+                checks.rethrowIfOnlyStore(e);
             }
         }
     }
@@ -263,7 +263,7 @@ public final class Releaser {
             queue.runAll(
                     due,
                     own -> release(batches(own), false, results),
-                    released -> released.forEach(file -> results.put(file.ino(), counted(file))));
+                    released -> released.forEach(file -> results.put(file.ino(), countReleased(file))));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while other hosts released files");
@@ -441,7 +441,7 @@ public final class Releaser {
         List<AttributeChange> marks = new ArrayList<>();
         for (FileStatus file : files) {
             Result result = together.contains(file.ino())
-                    ? counted(file)
+                    ? countReleased(file)
                     : Objects.requireNonNull(guarded(file, () -> freeAlone(file)));
             results.put(file.ino(), result);
             if (result.outcome == Outcome.RELEASED && !dryRun) {
@@ -456,7 +456,7 @@ public final class Releaser {
         }
         RuleBook book = statuses.book();
         if (book != null && !marks.isEmpty()) {
-            book.indexes().change(marks, book::failed);
+            book.indexes().change(marks, book::reportFailure);
         }
     }
 
@@ -474,13 +474,13 @@ public final class Releaser {
                 open.release(state.version(), file.rule().stub().released(state.size()));
             }
         }
-        return counted(file);
+        return countReleased(file);
     }
 
-    private Result counted(FileStatus file) {
+    private Result countReleased(FileStatus file) {
         log.count(AgentCount.FILES_RELEASED, 1);
         log.count(AgentCount.BYTES_RELEASED, Holds.freedBlocks(file) * VolumeFile.BLOCK);
-        log.troubles().over(ArchiveTrouble.RELEASING, file.ino());
+        log.troubles().clear(ArchiveTrouble.RELEASING, file.ino());
         return new Result(Outcome.RELEASED, Holds.freedBlocks(file), 0);
     }
 }

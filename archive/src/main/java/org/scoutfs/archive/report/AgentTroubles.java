@@ -52,11 +52,11 @@ public final class AgentTroubles {
      *
      * @param task the name of the task that has failed
      */
-    public synchronized void storeFails(long store, String task, String why) {
+    public synchronized void reportStoreFailure(long store, String task, String why) {
         stores.computeIfAbsent(store, _ -> new LinkedHashMap<>()).put(task, oneLine(why));
     }
 
-    public synchronized void storeWorks(long store, String task) {
+    public synchronized void clearStoreFailure(long store, String task) {
         Map<String, String> tasks = stores.get(store);
         if (tasks != null && tasks.remove(task) != null && tasks.isEmpty()) {
             stores.remove(store);
@@ -74,14 +74,14 @@ public final class AgentTroubles {
         return text.replace('\n', ' ').replace('\r', ' ');
     }
 
-    public synchronized void over(ArchiveTrouble trouble, long ino) {
+    public synchronized void clear(ArchiveTrouble trouble, long ino) {
         Map<Long, String> files = now.get(trouble);
         if (files != null && files.remove(ino) != null && files.isEmpty()) {
             now.remove(trouble);
         }
     }
 
-    public synchronized void over(ArchiveTrouble trouble) {
+    public synchronized void clear(ArchiveTrouble trouble) {
         now.remove(trouble);
     }
 
@@ -90,11 +90,11 @@ public final class AgentTroubles {
         return List.copyOf(now.getOrDefault(trouble, Map.of()).keySet());
     }
 
-    public synchronized void waitsForCold(long ino, String path) {
+    public synchronized void reportCold(long ino, String path) {
         put(cold, ino, path);
     }
 
-    public synchronized void coldIsOver(long ino) {
+    public synchronized void clearCold(long ino) {
         cold.remove(ino);
     }
 

@@ -60,12 +60,12 @@ public final class ContentsAhead implements AutoCloseable {
         if (copies.isEmpty() || size > ArchiveStore.PART_BYTES) {
             return;
         }
-        CopyLocation place = copies.getFirst().place();
+        CopyLocation location = copies.getFirst().location();
         Step last = steps.isEmpty() ? null : steps.getLast();
         if (last == null
-                || !last.first.object().equals(place.object())
+                || !last.first.object().equals(location.object())
                 || last.bytes + size > ArchiveStore.PART_BYTES) {
-            last = new Step(place);
+            last = new Step(location);
             steps.add(last);
         }
         last.files.put(ino, copies);

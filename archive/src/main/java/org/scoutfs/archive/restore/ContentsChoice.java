@@ -147,11 +147,11 @@ public final class ContentsChoice {
             }
             DamageNotes.Note note =
                     noted.get(store).contains(ino) ? store.damage().get(ino) : null;
-            if (note != null && note.place().equals(copy.record.place().toString())) {
+            if (note != null && note.place().equals(copy.record.location().toString())) {
                 return true;
             }
             if (asks) {
-                store.inspect(copy.record.place());
+                store.inspect(copy.record.location());
             }
             return false;
         } catch (ColdObjectException | RewrittenObjectException e) {
@@ -181,7 +181,7 @@ public final class ContentsChoice {
         Copy best = sound != null
                 ? sound
                 : copies.stream().filter(copy -> !copy.interim).findFirst().orElse(null);
-        ArchiveRecord absent = absent(ino, inode);
+        ArchiveRecord absent = latestInMissingStore(ino, inode);
         if (absent != null && (sound == null || Long.compareUnsigned(absent.version(), sound.record.version()) > 0)) {
             return new Choice(
                     Outcome.ABSENT, withContents(inode, absent, true, recordsOf(ino, inode, absent)), List.of());
@@ -199,13 +199,14 @@ public final class ContentsChoice {
     }
 
     /** Returns the latest record in a store that cannot be opened now; null if there is none. */
-    private @Nullable ArchiveRecord absent(long ino, CatalogInode inode) {
+    private @Nullable ArchiveRecord latestInMissingStore(long ino, CatalogInode inode) {
         return stores.missing().isEmpty()
                 ? null
                 : ArchiveRecord.all(ino, inode).entrySet().stream()
                         .filter(copy -> !copy.getValue())
                         .map(Map.Entry::getKey)
-                        .filter(record -> stores.whyMissing(record.store()) != null && isPossible(record, inode.item()))
+                        .filter(record ->
+                                stores.whyMissing(record.store()) != null && canBelongTo(record, inode.item()))
                         .max((a, b) -> Long.compareUnsigned(a.version(), b.version()))
                         .orElse(null);
     }
@@ -241,7 +242,7 @@ public final class ContentsChoice {
         for (Inheritance inherited : stores.inheritances()) {
             addInherited(inherited, ino, inode, copies);
         }
-        copies.removeIf(copy -> !isPossible(copy.record, inode.item()));
+        copies.removeIf(copy -> !canBelongTo(copy.record, inode.item()));
         copies.sort(ORDER);
         return copies;
     }
@@ -250,7 +251,7 @@ public final class ContentsChoice {
      * Returns whether a record can belong to an inode. A data version above the inode's belongs to another history;
      * restores by older versions of ScoutFS have left such records.
      */
-    private static boolean isPossible(ArchiveRecord record, InodeItem item) {
+    private static boolean canBelongTo(ArchiveRecord record, InodeItem item) {
         return item.size() != 0
                 && record.size() != 0
                 && Long.compareUnsigned(record.version(), item.dataVersion()) <= 0;
@@ -276,7 +277,7 @@ public final class ContentsChoice {
     /** Returns the attributes without the records of other contents. */
     private static List<CatalogInode.Xattr> recordsOf(long ino, CatalogInode inode, @Nullable ArchiveRecord contents) {
         List<CatalogInode.Xattr> kept = new ArrayList<>(inode.xattrs());
-        kept.removeIf(xattr -> isRecord(xattr) && (contents == null || !isRecordOf(xattr, ino, contents)));
+        kept.removeIf(xattr -> isRecord(xattr) && (contents == null || !isRecordOfContents(xattr, ino, contents)));
         return kept;
     }
 
@@ -296,7 +297,7 @@ public final class ContentsChoice {
         return kept;
     }
 
-    private static boolean isRecordOf(CatalogInode.Xattr xattr, long ino, ArchiveRecord contents) {
+    private static boolean isRecordOfContents(CatalogInode.Xattr xattr, long ino, ArchiveRecord contents) {
         ArchiveRecord record = isInterim(xattr) ? null : ArchiveRecord.parse(NameText.decode(xattr.value()));
         return record != null && record.object().ino() == ino && isAlike(record, contents);
     }

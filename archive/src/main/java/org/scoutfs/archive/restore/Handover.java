@@ -27,7 +27,7 @@ public final class Handover {
      * Returns whether a volume may adopt a store: it has owned the store before, or was restored to replace the owner.
      */
     public static boolean mayAdopt(Volume volume, ArchiveStore store) throws FsException {
-        return store.isReadBy(volume.fsid()) || Ownership.isSuccessor(volume, store);
+        return store.allowsReader(volume.fsid()) || Ownership.isSuccessor(volume, store);
     }
 
     /**
@@ -35,7 +35,7 @@ public final class Handover {
      * be lost again before its agent has written one. If that state came from another store, this store's state of the
      * same time is used.
      */
-    public static void toRestored(Host host, ArchiveStore store, CatalogState state, long fsid) throws IOException {
+    public static void giveToRestored(Host host, ArchiveStore store, CatalogState state, long fsid) throws IOException {
         Catalog catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
         CatalogState same = catalog.states().contains(state) ? state : catalog.at(state.unixSeconds());
         CatalogState begin = same == null ? catalog.latest() : same;
@@ -44,9 +44,9 @@ public final class Handover {
         endHistory(store, catalog);
         try {
             if (begin != null && mayLag) {
-                catalog.renewWithItsTime(begin);
+                catalog.republishWithItsTime(begin);
             } else if (begin != null) {
-                catalog.renew(begin);
+                catalog.republish(begin);
             }
         } catch (ObjectException e) {
             // This store's catalog is damaged. The first agent will write a complete state.
@@ -55,7 +55,7 @@ public final class Handover {
     }
 
     /** Gives a store to a volume that {@link #mayAdopt} it. */
-    public static void toMounted(Host host, ArchiveStore store, Volume volume) throws IOException {
+    public static void giveToMounted(Host host, ArchiveStore store, Volume volume) throws IOException {
         endHistory(store, new Catalog(store.storage(), host.clock(), host.random()::nextLong));
         store.giveTo(volume.fsid());
     }
@@ -64,7 +64,7 @@ public final class Handover {
      * Takes a retired store away from its volume, which can still stage from it. This stops older agents: they do not
      * know that the store is retired, but they archive only into stores that their volume owns.
      */
-    public static void toNoVolume(Volume volume, ArchiveStore store) throws IOException {
+    public static void takeFromVolume(Volume volume, ArchiveStore store) throws IOException {
         if (Ownership.isOwner(volume, store)) {
             store.giveTo(NO_VOLUME);
         }
@@ -72,7 +72,7 @@ public final class Handover {
 
     /** Returns whether a volume has retired a store, and so may take it back. */
     public static boolean wasRetiredBy(Volume volume, ArchiveStore store) {
-        return store.fsid() == NO_VOLUME && store.isReadBy(volume.fsid());
+        return store.fsid() == NO_VOLUME && store.allowsReader(volume.fsid());
     }
 
     private static void endHistory(ArchiveStore store, Catalog catalog) throws IOException {

@@ -46,7 +46,7 @@ final class Predecessors {
     private @Nullable List<CatalogState> earlier;
 
     /** For each directory, the names in it that lead to unresolved paths. */
-    private Map<TreeName, Map<String, TreeName>> open = new HashMap<>();
+    private Map<TreeName, Map<String, TreeName>> unresolved = new HashMap<>();
 
     private int names;
     private long work;
@@ -86,7 +86,7 @@ final class Predecessors {
 
     /** Queues a file for the search, which runs when the batch is full or at the next {@link #flush}. */
     void add(TreeName file) throws FsException, IOException {
-        names += insert(open, file);
+        names += insert(unresolved, file);
         if (names >= BATCH) {
             flush();
         }
@@ -110,17 +110,17 @@ final class Predecessors {
 
     void flush() throws FsException, IOException {
         work = 0;
-        for (CatalogState before : open.isEmpty() ? List.<CatalogState>of() : earlier()) {
-            if (open.isEmpty() || work >= MAX_WORK) {
+        for (CatalogState before : unresolved.isEmpty() ? List.<CatalogState>of() : earlier()) {
+            if (unresolved.isEmpty() || work >= MAX_WORK) {
                 break;
             }
             try {
-                open = search(catalog.lookup(before, present));
+                unresolved = search(catalog.lookup(before, present));
             } catch (ObjectException | CorruptionException e) {
                 // A damaged state is skipped, like one that was pruned.
             }
         }
-        open.clear();
+        unresolved.clear();
         names = 0;
     }
 
@@ -139,7 +139,7 @@ final class Predecessors {
     }
 
     /**
-     * Returns the state whose earlier states are searched. For a state that a restore has {@linkplain Catalog#renew
+     * Returns the state whose earlier states are searched. For a state that a restore has {@linkplain Catalog#republish
      * renewed}, that is its original.
      */
     private CatalogState origin(List<List<CatalogState>> histories) {
@@ -162,7 +162,7 @@ final class Predecessors {
         Deque<Directory> directories = new ArrayDeque<>(List.of(new Directory(root, root.ino())));
         while (!directories.isEmpty()) {
             Directory directory = directories.pop();
-            Map<String, TreeName> wanted = new HashMap<>(Objects.requireNonNull(open.get(directory.name)));
+            Map<String, TreeName> wanted = new HashMap<>(Objects.requireNonNull(unresolved.get(directory.name)));
             CatalogLookup.Cursor entries = then.cursor(directory.ino);
             work += INODE_WORK;
             for (Entry entry = entries.next(); entry != null && !wanted.isEmpty(); entry = entries.next()) {

@@ -45,7 +45,7 @@ public final class RebuiltStores {
     }
 
     private static void requireOneVolume(ArchiveStore one, ArchiveStore other) throws FsException {
-        if (one.fsid() != other.fsid() && !one.isReadBy(other.fsid()) && !other.isReadBy(one.fsid())) {
+        if (one.fsid() != other.fsid() && !one.allowsReader(other.fsid()) && !other.allowsReader(one.fsid())) {
             throw new FsException(
                     Errno.EINVAL,
                     one.location() + " and " + other.location()

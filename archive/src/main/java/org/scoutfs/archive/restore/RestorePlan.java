@@ -169,7 +169,7 @@ public final class RestorePlan {
         long directory = Objects.requireNonNull(name.parent).ino();
         if (replacedNames >= MAX_REPLACED
                 || ino(directory, name.entry) != name.ino()
-                || ino != name.ino() && exists(ino, then, earlierDirectory == directory)) {
+                || ino != name.ino() && hasOtherName(ino, then, earlierDirectory == directory)) {
             return;
         }
         replacedNames++;
@@ -185,7 +185,7 @@ public final class RestorePlan {
      * Returns whether an inode that has lost a name since an earlier state still has another name in the restored
      * state.
      */
-    private boolean exists(long ino, CatalogLookup then, boolean sameDirectory) throws FsException, IOException {
+    private boolean hasOtherName(long ino, CatalogLookup then, boolean sameDirectory) throws FsException, IOException {
         InodeSet all = existing;
         if (all == null) {
             // For a single path, this check avoids reading the whole state: a rename or a link would have changed the

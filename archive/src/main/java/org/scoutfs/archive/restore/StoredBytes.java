@@ -55,7 +55,7 @@ public final class StoredBytes implements AutoCloseable {
 
     static List<Copy> copies(Choice chosen) {
         return chosen.copies().stream()
-                .map(copy -> new Copy(copy.store(), copy.record().place()))
+                .map(copy -> new Copy(copy.store(), copy.record().location()))
                 .toList();
     }
 

@@ -55,7 +55,7 @@ final class CopyTransfers {
     record Found(ArchiveRecord record) implements Outcome {}
 
     /** The copy was written to the heir as an object of its own, and read back. */
-    record Written(CopyLocation place) implements Outcome {}
+    record Written(CopyLocation location) implements Outcome {}
 
     /** The copy is small and was read into memory. The caller adds it to a pack. */
     record Small(PackWriter.Encoded object) implements Outcome {}
@@ -79,21 +79,21 @@ final class CopyTransfers {
         this.heir = heir;
         this.listed = listed;
         this.files = files;
-        List<CopyLocation> places = copies.stream()
+        List<CopyLocation> locations = copies.stream()
                 .filter(copy -> !listed.containsKey(Inheritance.key(copy.record())))
                 .flatMap(copy -> copy.twins().stream())
-                .map(ArchiveRecord::place)
+                .map(ArchiveRecord::location)
                 .distinct()
                 .toList();
-        for (SmallObjects neighbours : SmallObjects.group(places)) {
-            neighbours.read(heir).forEach(contents -> sound.add(contents.place()));
+        for (SmallObjects neighbours : SmallObjects.group(locations)) {
+            neighbours.read(heir).forEach(contents -> sound.add(contents.location()));
         }
     }
 
     /** Returns how many bytes {@link #transfer} will probably move; 0 if it needs no thread of its own. */
     long bytes(Needed copy) {
         boolean known = listed.containsKey(Inheritance.key(copy.record()))
-                || copy.twins().stream().anyMatch(twin -> sound.contains(twin.place()));
+                || copy.twins().stream().anyMatch(twin -> sound.contains(twin.location()));
         return known ? 0 : copy.record().size();
     }
 
@@ -111,7 +111,7 @@ final class CopyTransfers {
         }
         for (ArchiveRecord candidate : candidates) {
             if ((file == null || !DamagedCopies.isMarked(file, candidate))
-                    && isSound(candidate.place(), candidate.equals(before))) {
+                    && isSound(candidate.location(), candidate.equals(before))) {
                 return new Found(candidate);
             }
         }
@@ -123,16 +123,16 @@ final class CopyTransfers {
      *
      * @param wasRead whether this or an earlier run has already read it back
      */
-    private boolean isSound(CopyLocation place, boolean wasRead) throws IOException {
+    private boolean isSound(CopyLocation location, boolean wasRead) throws IOException {
         try {
-            if (sound.contains(place) || wasRead && presentPacks.contains(place.object())) {
+            if (sound.contains(location) || wasRead && presentPacks.contains(location.object())) {
                 return true;
             }
-            if (heir.inspect(place).name().equals(place.object())) {
-                presentPacks.add(place.object());
+            if (heir.inspect(location).name().equals(location.object())) {
+                presentPacks.add(location.object());
             }
             if (!wasRead) {
-                readBack(place);
+                readBack(location);
             }
             return true;
         } catch (ObjectException e) {
@@ -140,8 +140,8 @@ final class CopyTransfers {
         }
     }
 
-    private void readBack(CopyLocation place) throws IOException {
-        try (StoredObject object = heir.open(place)) {
+    private void readBack(CopyLocation location) throws IOException {
+        try (StoredObject object = heir.open(location)) {
             object.readAll();
         } catch (ColdObjectException e) {
             // A cold object cannot be read back. The server has checked its checksum, and inspect() its length.
@@ -150,20 +150,20 @@ final class CopyTransfers {
 
     private Outcome copy(Needed needed, @Nullable FileFacts file) throws IOException {
         ArchiveRecord record = needed.record();
-        CopyLocation place;
+        CopyLocation location;
         try (CopyReader source = open(needed, file)) {
             if (heir.isPacked() && record.size() <= PackWriter.FILE_BYTES) {
                 return readSmall(record, source);
             }
             Copier copier = new Copier(heir, () -> false);
-            place = Objects.requireNonNull(copier.copy(record.object().ino(), source, record.mtime(), null))
-                    .place();
+            location = Objects.requireNonNull(copier.copy(record.object().ino(), source, record.mtime(), null))
+                    .location();
         } catch (Copier.SourceException e) {
             return new Unreadable(e.why());
         }
-        heir.makeDurable(heir.inspect(place));
-        readBack(place);
-        return new Written(place);
+        heir.makeDurable(heir.inspect(location));
+        readBack(location);
+        return new Written(location);
     }
 
     private static Outcome readSmall(ArchiveRecord record, CopyReader source) {
@@ -178,13 +178,13 @@ final class CopyTransfers {
     /** Opens a copy for reading. If it is damaged or cold, any other store with the same contents is read instead. */
     private CopyReader open(Needed needed, @Nullable FileFacts file) throws Copier.SourceException {
         List<Copy> copies = new ArrayList<>();
-        needed.places().forEach(place -> copies.add(new Copy(store, place)));
+        needed.locations().forEach(location -> copies.add(new Copy(store, location)));
         ArchiveRecord record = file == null ? null : ArchiveRecord.of(file, store);
-        if (file != null && record != null && needed.places().contains(record.place())) {
+        if (file != null && record != null && needed.locations().contains(record.location())) {
             for (ArchiveStore other : stores.all()) {
                 ArchiveRecord twin = other.id() == store.id() ? null : ArchiveRecord.of(file, other);
                 if (twin != null && InheritedCopies.isTwin(record, twin)) {
-                    copies.add(new Copy(other, twin.place()));
+                    copies.add(new Copy(other, twin.location()));
                 }
             }
         }

@@ -139,11 +139,11 @@ final class InheritedCopies {
     long pass(NeededCopies needed) throws FsException, IOException {
         cold = 0;
         orderedBytes.set(0);
-        needed.forEach(this::group);
+        needed.forEach(this::transferGroup);
         return cold;
     }
 
-    private void group(long number, Collection<Needed> copies, long percent) throws FsException, IOException {
+    private void transferGroup(long number, Collection<Needed> copies, long percent) throws FsException, IOException {
         Map<String, ArchiveRecord> before = inheritance.list(number);
         try (Group group = new Group(new TreeMap<>(before))) {
             List<Long> inos = copies.stream()
@@ -163,7 +163,7 @@ final class InheritedCopies {
             if (!group.list.equals(before)) {
                 inheritance.write(number, group.list);
             }
-            record(group);
+            setHeirRecords(group);
         }
     }
 
@@ -178,19 +178,20 @@ final class InheritedCopies {
                         .progress(percent + " %: copied " + Counted.of(copied, "object") + ", "
                                 + ByteSizes.humanSpaced(bytes));
                 CopyTransfers.Outcome early = ahead.take(i);
-                note(copies.get(i), early == null ? steps.step().run(copies.get(i)) : early, group);
+                applyOutcome(copies.get(i), early == null ? steps.step().run(copies.get(i)) : early, group);
             }
         }
     }
 
-    private void note(Needed copy, CopyTransfers.Outcome outcome, Group group) throws IOException {
+    private void applyOutcome(Needed copy, CopyTransfers.Outcome outcome, Group group) throws IOException {
         String key = Inheritance.key(copy.record());
         group.list.remove(key);
         switch (outcome) {
             case CopyTransfers.Found(ArchiveRecord record) -> group.list.put(key, record);
-            case CopyTransfers.Written(CopyLocation place) -> written(key, inHeir(copy.record(), place), group);
+            case CopyTransfers.Written(CopyLocation location) ->
+                noteWritten(key, inHeir(copy.record(), location), group);
             case CopyTransfers.Small(PackWriter.Encoded object) -> addToPack(copy.record(), object, group);
-            case CopyTransfers.Unreadable(IOException why) -> unreadable(copy, why);
+            case CopyTransfers.Unreadable(IOException why) -> handleUnreadable(copy, why);
             case CopyTransfers.Postponed _ -> cold++;
         }
     }
@@ -210,22 +211,22 @@ final class InheritedCopies {
         }
         group.pack.finish();
         group.close();
-        List<CopyLocation> places =
-                group.packed.values().stream().map(ArchiveRecord::place).toList();
-        heir.makeDurable(heir.inspect(places.getLast()));
+        List<CopyLocation> locations =
+                group.packed.values().stream().map(ArchiveRecord::location).toList();
+        heir.makeDurable(heir.inspect(locations.getLast()));
         try {
-            SmallObjects.readExactly(heir.storage(), places);
+            SmallObjects.readExactly(heir.storage(), locations);
         } catch (ColdObjectException e) {
             // A cold pack cannot be read back. The server has checked its checksum, and inspect() its length.
         }
-        group.packed.forEach((key, record) -> written(key, record, group));
+        group.packed.forEach((key, record) -> noteWritten(key, record, group));
         group.packed.clear();
     }
 
-    private ArchiveRecord inHeir(ArchiveRecord record, CopyLocation place) {
+    private ArchiveRecord inHeir(ArchiveRecord record, CopyLocation location) {
         return new ArchiveRecord(
                 heir.id(),
-                place,
+                location,
                 record.size(),
                 record.mtime(),
                 context.nowSeconds(),
@@ -233,13 +234,13 @@ final class InheritedCopies {
                 record.earlierSum());
     }
 
-    private void written(String key, ArchiveRecord record, Group group) {
+    private void noteWritten(String key, ArchiveRecord record, Group group) {
         group.list.put(key, record);
         copied++;
         bytes += record.size();
     }
 
-    private void unreadable(Needed needed, IOException why) throws IOException {
+    private void handleUnreadable(Needed needed, IOException why) throws IOException {
         ArchiveRecord record = needed.record();
         switch (why) {
             case GivenUpObjectException _ -> {}
@@ -260,7 +261,7 @@ final class InheritedCopies {
     }
 
     /** Sets the heir's record on each file that needs these contents and has no intact copy in the heir yet. */
-    private void record(Group group) throws FsException {
+    private void setHeirRecords(Group group) throws FsException {
         Map<FileFacts, ArchiveRecord> records = new LinkedHashMap<>();
         List<FileRequest.Item> unchanged = new ArrayList<>();
         for (FileFacts file : group.files.values()) {

@@ -51,12 +51,12 @@ final class NeededCopies implements AutoCloseable {
     /**
      * One copy that the heir needs.
      *
-     * @param places the locations of these contents in the store; a repair leaves several
+     * @param locations the locations of these contents in the store; a repair leaves several
      * @param twins the records of the same contents that the heir had at some time
      * @param kept false if only states of other stores refer to the copy, so that this store's prune may have deleted
      *     it
      */
-    record Needed(ArchiveRecord record, Set<CopyLocation> places, Set<ArchiveRecord> twins, boolean kept) {}
+    record Needed(ArchiveRecord record, Set<CopyLocation> locations, Set<ArchiveRecord> twins, boolean kept) {}
 
     /** Receives the copies, one group of inodes at a time. */
     @FunctionalInterface
@@ -160,8 +160,8 @@ final class NeededCopies implements AutoCloseable {
             Needed needed = group.merge(
                     Inheritance.key(record),
                     new Needed(record, new LinkedHashSet<>(), new LinkedHashSet<>(), kept),
-                    (first, _) -> new Needed(first.record, first.places, first.twins, first.kept || kept));
-            needed.places.add(record.place());
+                    (first, _) -> new Needed(first.record, first.locations, first.twins, first.kept || kept));
+            needed.locations.add(record.location());
             ArchiveRecord twin = ArchiveRecord.parse(words[2]);
             if (twin != null) {
                 needed.twins.add(twin);

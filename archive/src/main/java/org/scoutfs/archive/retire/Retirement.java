@@ -76,12 +76,12 @@ public final class Retirement {
      */
     public Result run() throws FsException, IOException, InterruptedException {
         Ownership.requireOwner(volume, List.of(store, heir));
-        requireNoEarlierAgent();
+        requireNoOlderAgent();
         try (ObjectStorage.Held own = lock(store);
                 ObjectStorage.Held heirs = lock(heir)) {
             log.plain("copying from " + context.stores().shown(store.id()) + " to "
                     + context.stores().shown(heir.id()));
-            change(KnownStore.State.RETIRING);
+            setStoreState(KnownStore.State.RETIRING);
             awaitConfirmation();
             awaitHeirsAgent();
             List<Inheritance> earlier = Inheritance.in(store);
@@ -98,18 +98,19 @@ public final class Retirement {
             volume.sync();
             Result result = new Result(copies.copied(), copies.bytes(), states, copies.failed() + damagedStates);
             if (result.failed == 0) {
-                requireNoEarlierAgent();
-                change(KnownStore.State.RETIRED);
-                Handover.toNoVolume(volume, store);
+                requireNoOlderAgent();
+                setStoreState(KnownStore.State.RETIRED);
+                Handover.takeFromVolume(volume, store);
             }
             return result;
         }
     }
 
     /** Throws if an older agent may be running. It ignores the settings, and may take the store's lock at any time. */
-    private void requireNoEarlierAgent() throws FsException, IOException {
+    private void requireNoOlderAgent() throws FsException, IOException {
         for (AgentStatuses.Status status : store.statuses().list()) {
-            if (!status.knows(ArchiveStore.VERSION) && ArchiveProgress.mayRun(status.values(), context.nowSeconds())) {
+            if (!status.supportsVersion(ArchiveStore.VERSION)
+                    && ArchiveProgress.mayRun(status.values(), context.nowSeconds())) {
                 throw new FsException(
                         Errno.EBUSY,
                         "the agent " + status.agent() + " is of an earlier release, and would go on archiving into "
@@ -130,7 +131,7 @@ public final class Retirement {
         return held;
     }
 
-    private void change(KnownStore.State state) throws FsException {
+    private void setStoreState(KnownStore.State state) throws FsException {
         long now = context.nowSeconds();
         ArchiveSettings settings = ArchiveSettings.change(volume, clock, present -> {
             ArchiveSettings next = present;
@@ -149,7 +150,7 @@ public final class Retirement {
             }
             return next;
         });
-        context.stores().publish(volume, settings, log);
+        context.stores().writeSettings(volume, settings, log);
     }
 
     /**

@@ -69,7 +69,7 @@ final class FileReview {
      * @param currentSeconds see {@link ReviewPosition#currentSeconds}
      */
     List<AttributeChange> changes(List<ArchiveStore> stores, long currentSeconds) {
-        replace(facts.marks(Kind.ONLINE), isCandidate() ? List.of(online(stores, currentSeconds)) : List.of());
+        replace(facts.marks(Kind.ONLINE), isCandidate() ? List.of(onlineMark(stores, currentSeconds)) : List.of());
         replace(facts.marks(Kind.EXCLUDED), exclusions());
         changes.addAll(ContentSums.offline(facts, facts.stat().offlineBlocks()));
         changes.addAll(ContentSums.excluded(facts, isInNoStore() ? facts.stat().onlineBlocks() : 0));
@@ -95,7 +95,7 @@ final class FileReview {
      * Returns the online mark that the file should have. Staging leaves no timestamp, but a file that should have been
      * marked long ago must have been offline until now, and counts as used now.
      */
-    private IndexMark online(List<ArchiveStore> stores, long currentSeconds) {
+    private IndexMark onlineMark(List<ArchiveStore> stores, long currentSeconds) {
         long ageClass = AgeClass.of(file, now);
         List<IndexMark> before = facts.marks(Kind.ONLINE);
         boolean staged = before.isEmpty()

@@ -98,7 +98,7 @@ final class MovedDirectories {
                 offset = entries.getLast().nextOffset();
                 return entries.stream().map(FileCalls.Entry::ino).toList();
             }
-            indexes.change(List.of(AttributeChange.remove(directory.ino(), directory.mark())), book::failed);
+            indexes.change(List.of(AttributeChange.remove(directory.ino(), directory.mark())), book::reportFailure);
         }
         return List.of();
     }
@@ -108,7 +108,7 @@ final class MovedDirectories {
             return indexes.entries(directory, offset);
         } catch (FsException e) {
             if (!Volume.isGone(e)) {
-                book.failed(directory, e);
+                book.reportFailure(directory, e);
             }
             return List.of();
         }
@@ -131,7 +131,7 @@ final class MovedDirectories {
             }
             Marked entry = found.getFirst();
             next = entry.next();
-            for (FileFacts directory : indexes.facts(List.of(entry.ino()), false, book::failed)) {
+            for (FileFacts directory : indexes.facts(List.of(entry.ino()), false, book::reportFailure)) {
                 listed = directory.marks(IndexMark.Kind.MOVED).contains(entry.mark()) ? entry : null;
             }
         }

@@ -59,7 +59,7 @@ final class Pins {
                                     new AttributeChange(pin.ino(), IN_CATALOG, ""),
                                     AttributeChange.remove(pin.ino(), IN_CATALOG)))
                             .toList(),
-                    book::failed);
+                    book::reportFailure);
         }
         indexes.change(List.of(new AttributeChange(Volume.ROOT, IN_CATALOG, "yes")), VolumeIndexes.Failed.THROW);
     }
@@ -68,7 +68,7 @@ final class Pins {
         List<AttributeChange> changes = new ArrayList<>();
         Set<String> totals = new HashSet<>();
         for (IndexMark pin : file.marks(IndexMark.Kind.PIN)) {
-            if (pin.high() > now && count(file, pin.low(), limits)) {
+            if (pin.high() > now && updateTotal(file, pin.low(), limits)) {
                 totals.add(PinLimits.totalMark(pin.low()));
             } else {
                 if (pin.high() > now) {
@@ -90,7 +90,7 @@ final class Pins {
      *
      * @return false if the file has grown beyond what its user may pin
      */
-    private boolean count(FileFacts file, long uid, PinLimits limits) throws FsException {
+    private boolean updateTotal(FileFacts file, long uid, PinLimits limits) throws FsException {
         String name = PinLimits.totalMark(uid);
         String counted = Objects.requireNonNullElse(file.attribute(name), "");
         long size = file.stat().size();
@@ -98,7 +98,7 @@ final class Pins {
             return true;
         }
         VolumeIndexes indexes = book.indexes();
-        indexes.change(List.of(new AttributeChange(file.ino(), name, Long.toString(size))), book::failed);
+        indexes.change(List.of(new AttributeChange(file.ino(), name, Long.toString(size))), book::reportFailure);
         if (uid == 0 || counted.matches("\\d{1,18}") && Long.parseLong(counted) > size) {
             return true;
         }

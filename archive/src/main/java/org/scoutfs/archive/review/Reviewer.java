@@ -245,7 +245,7 @@ public final class Reviewer {
         changes.addAll(ofFiles);
         hasMarked |= !changes.isEmpty();
         due += changes.stream().filter(Reviewer::makesDue).count();
-        indexes.change(changes, book::failed);
+        indexes.change(changes, book::reportFailure);
     }
 
     private static boolean makesDue(AttributeChange change) {

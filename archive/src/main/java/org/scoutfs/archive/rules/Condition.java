@@ -21,7 +21,7 @@ record Condition(
         Set<Long> owners,
         Set<Long> projects) {
     /** Returns whether a file matches all parts of this condition except the path. */
-    boolean fits(FileStat file, String name) {
+    boolean matchesExceptPath(FileStat file, String name) {
         return file.size() >= minSize
                 && file.size() <= maxSize
                 && (owners.isEmpty() || owners.contains(Integer.toUnsignedLong(file.uid())))

@@ -41,7 +41,7 @@ public final class PathState {
     }
 
     /** Returns whether a name in this directory is at or below the path of a condition. */
-    boolean fits(int condition, String name) {
+    boolean matchesPath(int condition, String name) {
         return step(condition, name) == conditions.get(condition).path().size();
     }
 

@@ -80,7 +80,7 @@ public final class RuleBook {
                     value,
                     value == null ? Rules.NONE : StoredRules.decode(value).without(ended),
                     true);
-            log.troubles().over(ArchiveTrouble.RELEASING, TROUBLE);
+            log.troubles().clear(ArchiveTrouble.RELEASING, TROUBLE);
             return parsed;
         } catch (BadRulesException e) {
             String problem = "the volume's rules cannot be read (" + e.getMessage() + "), so "
@@ -101,7 +101,7 @@ public final class RuleBook {
                 .findFirst()
                 .orElse(null);
         if (lacking == null) {
-            log.troubles().over(ArchiveTrouble.ARCHIVING, TROUBLE);
+            log.troubles().clear(ArchiveTrouble.ARCHIVING, TROUBLE);
         } else {
             log.troubles()
                     .report(
@@ -115,8 +115,8 @@ public final class RuleBook {
 
     public Batch find(List<Long> inos) throws FsException {
         Rules rules = rules();
-        List<FileFacts> inodes = indexes.facts(inos, rules.needsNames(), this::failed);
-        Directories directories = new Directories(indexes, rules, inodes, this::failed);
+        List<FileFacts> inodes = indexes.facts(inos, rules.needsNames(), this::reportFailure);
+        Directories directories = new Directories(indexes, rules, inodes, this::reportFailure);
         List<RuledFile> ruled = new ArrayList<>();
         for (FileFacts inode : inodes) {
             ruled.add(new RuledFile(inode, rules.of(inode, directories)));
@@ -134,7 +134,7 @@ public final class RuleBook {
      * Logs a failure of one inode, so that the others can still be processed. Rethrows it if the volume is full,
      * read-only or dead.
      */
-    public void failed(long ino, FsException why) throws FsException {
+    public void reportFailure(long ino, FsException why) throws FsException {
         if (why.errno() == Errno.ENOSPC || why.errno() == Errno.EROFS || !volume.isAlive()) {
             throw why;
         }

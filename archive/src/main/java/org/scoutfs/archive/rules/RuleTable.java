@@ -24,7 +24,7 @@ final class RuleTable {
         this.line = line;
         for (String key : table.keySet()) {
             if (!keys.contains(key)) {
-                throw bad(key, "unknown key; there are " + String.join(", ", keys));
+                throw error(key, "unknown key; there are " + String.join(", ", keys));
             }
         }
     }
@@ -33,7 +33,7 @@ final class RuleTable {
         return table.contains(List.of(key));
     }
 
-    BadRulesException bad(String key, String cause) {
+    BadRulesException error(String key, String cause) {
         return new BadRulesException(line(key), PastedText.explained(key + ": " + cause));
     }
 
@@ -54,7 +54,7 @@ final class RuleTable {
         return switch (table.get(List.of(key))) {
             case null -> null;
             case TomlTable inner -> new RuleTable(inner, line(key), keys);
-            default -> throw bad(key, "expected a section [" + key + "]");
+            default -> throw error(key, "expected a section [" + key + "]");
         };
     }
 
@@ -64,7 +64,7 @@ final class RuleTable {
         for (Object each :
                 value == null ? List.of() : value instanceof TomlArray array ? array.toList() : List.of("")) {
             if (!(each instanceof TomlTable inner)) {
-                throw bad(key, "expected sections [[" + key + "]], with two brackets");
+                throw error(key, "expected sections [[" + key + "]], with two brackets");
             }
             int first = value instanceof TomlArray array
                     ? array.inputPositionOf(all.size()).line()
@@ -84,12 +84,12 @@ final class RuleTable {
         for (Object each : value instanceof TomlArray array ? array.toList() : List.of(value)) {
             if (!(each instanceof String || each instanceof Long)
                     || each.toString().isEmpty()) {
-                throw bad(key, "expected a text in quotes that is not empty, or a whole number");
+                throw error(key, "expected a text in quotes that is not empty, or a whole number");
             }
             texts.add(each.toString());
         }
         if (texts.isEmpty()) {
-            throw bad(key, "the list is empty");
+            throw error(key, "the list is empty");
         }
         return texts;
     }
@@ -97,7 +97,7 @@ final class RuleTable {
     String text(String key, String otherwise) throws BadRulesException {
         List<String> texts = texts(key);
         if (texts.size() > 1) {
-            throw bad(key, "expected one value, not a list");
+            throw error(key, "expected one value, not a list");
         }
         return texts.isEmpty() ? otherwise : texts.getFirst();
     }
@@ -107,7 +107,7 @@ final class RuleTable {
         return switch (table.get(List.of(key))) {
             case null -> true;
             case Boolean flag -> flag;
-            default -> throw bad(key, "expected true or false, without quotes");
+            default -> throw error(key, "expected true or false, without quotes");
         };
     }
 
@@ -123,11 +123,11 @@ final class RuleTable {
         try {
             long number = has(key) ? converter.apply(text(key, "")) : otherwise;
             if (has(key) && (number < 0 || number >= 1L << 59)) {
-                throw bad(key, "the number is negative or too large");
+                throw error(key, "the number is negative or too large");
             }
             return number;
         } catch (TypeConversionException e) {
-            throw bad(key, e.getMessage() + (e instanceof BadValue value ? "; expected " + value.expected() : ""));
+            throw error(key, e.getMessage() + (e instanceof BadValue value ? "; expected " + value.expected() : ""));
         }
     }
 }

@@ -93,9 +93,9 @@ public final class Rules {
     }
 
     /** Returns the index of the first rule that matches a file under one of its names. */
-    int first(FileStat file, PathState directory, String name) {
+    int firstMatch(FileStat file, PathState directory, String name) {
         for (int i = 0; i < rules.size(); i++) {
-            if (directory.fits(i, name) && conditions.get(i).fits(file, name)) {
+            if (directory.matchesPath(i, name) && conditions.get(i).matchesExceptPath(file, name)) {
                 return i;
             }
         }
@@ -106,9 +106,9 @@ public final class Rules {
      * Returns the indexes of the rules that apply to the names of a file, in ascending order; empty if the path of any
      * name is unknown.
      */
-    List<Integer> fitting(FileFacts file, Directories directories) {
+    List<Integer> matchingRules(FileFacts file, Directories directories) {
         if (!needsNames()) {
-            return List.of(first(file.stat(), root(), ""));
+            return List.of(firstMatch(file.stat(), root(), ""));
         }
         Set<Integer> numbers = new TreeSet<>();
         for (FileFacts.Link link : file.links()) {
@@ -116,7 +116,7 @@ public final class Rules {
             if (directory == null) {
                 return List.of();
             }
-            numbers.add(first(file.stat(), directory, link.name()));
+            numbers.add(firstMatch(file.stat(), directory, link.name()));
         }
         return List.copyOf(numbers);
     }
@@ -126,7 +126,7 @@ public final class Rules {
         if ((GatewayFlags.of(file) & GatewayFlags.NO_ARCHIVE) != 0) {
             return Rule.GATEWAY;
         }
-        List<Integer> numbers = fitting(file, directories);
+        List<Integer> numbers = matchingRules(file, directories);
         if (numbers.isEmpty()) {
             return Rule.UNKNOWN;
         }

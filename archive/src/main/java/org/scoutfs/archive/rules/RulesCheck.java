@@ -46,7 +46,7 @@ public final class RulesCheck {
             requireSingleNames(clause);
             requireUnshadowed(clause, clauses.subList(0, i));
             List<String> names = plainSteps(clause);
-            String obstacle = obstacle(names);
+            String obstacle = whyUnreachable(names);
             if (obstacle != null) {
                 requireNoMountPoint(clause, names);
                 warnings.add("line " + clause.lines().path() + ": path: " + obstacle);
@@ -58,7 +58,7 @@ public final class RulesCheck {
     private static void requireSingleNames(Clause clause) throws BadRulesException {
         for (NamePattern pattern : clause.condition().names()) {
             for (List<Sign> signs : pattern.alternatives()) {
-                String text = sketch(signs);
+                String text = approximateText(signs);
                 if (LIST.matcher(text).find()) {
                     throw new BadRulesException(
                             clause.lines().files(),
@@ -70,7 +70,7 @@ public final class RulesCheck {
     }
 
     /** Returns the text of one alternative, with ? for each pair of brackets. */
-    private static String sketch(List<Sign> signs) {
+    private static String approximateText(List<Sign> signs) {
         StringBuilder text = new StringBuilder();
         for (Sign sign : signs) {
             text.appendCodePoint(sign instanceof Letter letter ? letter.code() : sign instanceof Star ? '*' : '?');
@@ -104,7 +104,7 @@ public final class RulesCheck {
     /**
      * Returns why a path from the root of the volume does not lead to a file; null if it does, or if that is unknown.
      */
-    private @Nullable String obstacle(List<String> names) {
+    private @Nullable String whyUnreachable(List<String> names) {
         for (int count = 1; root != null && count <= names.size(); count++) {
             String path = "/" + String.join("/", names.subList(0, count));
             Path file = path.indexOf(0) >= 0 ? null : NameText.path(NameText.of(root) + path);

@@ -108,14 +108,14 @@ final class RulesParser {
         List<NamePattern> files = new ArrayList<>();
         for (String name : table.texts("files")) {
             if (name.contains("/")) {
-                throw table.bad("files", "'" + name + "' is not a plain file name: put directories into 'path'");
+                throw table.error("files", "'" + name + "' is not a plain file name: put directories into 'path'");
             }
             files.add(pattern(table, "files", name));
         }
         long min = table.size("min_size", 0);
         long max = table.size("max_size", Long.MAX_VALUE);
         if (min > max) {
-            throw table.bad("max_size", "it is less than min_size");
+            throw table.error("max_size", "it is less than min_size");
         }
         return new Condition(path(table), files, min, max, owners(table), projects(table));
     }
@@ -123,12 +123,13 @@ final class RulesParser {
     private List<NamePattern> path(RuleTable table) throws BadRulesException {
         String path = table.text("path", "/");
         if (!path.startsWith("/")) {
-            throw table.bad("path", "'" + path + "' has to begin with /, which is the root of the volume");
+            throw table.error("path", "'" + path + "' has to begin with /, which is the root of the volume");
         }
         List<NamePattern> steps = new ArrayList<>();
         for (String step : path.split("/")) {
             if (step.equals(".") || step.equals("..") || step.contains("**")) {
-                throw table.bad("path", "'" + step + "' is not possible; a rule applies to everything below its path");
+                throw table.error(
+                        "path", "'" + step + "' is not possible; a rule applies to everything below its path");
             }
             if (!step.isEmpty()) {
                 steps.add(pattern(table, "path", step));
@@ -143,13 +144,13 @@ final class RulesParser {
      */
     private NamePattern pattern(RuleTable table, String key, String name) throws BadRulesException {
         if (!PastedText.strip(name).equals(name)) {
-            throw table.bad(key, "'" + name + "' begins or ends with a blank; write ? to match a blank");
+            throw table.error(key, "'" + name + "' begins or ends with a blank; write ? to match a blank");
         }
         dependsOnSyntax |= PatternParser.dependsOnSyntax(name);
         try {
             return PatternParser.parse(name, syntax);
         } catch (PatternParser.BadPatternException e) {
-            throw table.bad(key, "'" + name + "' " + e.getMessage());
+            throw table.error(key, "'" + name + "' " + e.getMessage());
         }
     }
 
@@ -159,7 +160,7 @@ final class RulesParser {
             String user = PastedText.strip(text);
             Long uid = user.matches("\\d{1,10}") ? Long.valueOf(user) : names.user(user);
             if (uid == null) {
-                throw table.bad("owner", "there is no user '" + user + "'");
+                throw table.error("owner", "there is no user '" + user + "'");
             }
             owners.add(uid);
         }
@@ -172,7 +173,7 @@ final class RulesParser {
             try {
                 projects.add(Long.parseUnsignedLong(PastedText.strip(text)));
             } catch (NumberFormatException e) {
-                throw table.bad("project", "'" + text + "' is not a project id");
+                throw table.error("project", "'" + text + "' is not a project id");
             }
         }
         return projects;
@@ -183,7 +184,7 @@ final class RulesParser {
         boolean releases = table.flag("release");
         for (String key : !archives ? ARCHIVE_KEYS : !releases ? RELEASE_KEYS : List.<String>of()) {
             if (table.has(key)) {
-                throw table.bad(key, "it has no effect beside " + (archives ? "release" : "archive") + " = false");
+                throw table.error(key, "it has no effect beside " + (archives ? "release" : "archive") + " = false");
             }
         }
         boolean never = PastedText.strip(table.text("release_after", "")).equalsIgnoreCase("never");
@@ -201,7 +202,8 @@ final class RulesParser {
         for (String text : table.texts("stores")) {
             Long id = names.store(PastedText.strip(text));
             if (id == null) {
-                throw table.bad("stores", "'" + text + "' is no store of the volume: see 'scoutfs archive store list'");
+                throw table.error(
+                        "stores", "'" + text + "' is no store of the volume: see 'scoutfs archive store list'");
             }
             ids.add(id);
         }

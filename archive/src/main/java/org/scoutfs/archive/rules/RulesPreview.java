@@ -96,7 +96,7 @@ public final class RulesPreview {
     }
 
     private void count(FileFacts file, Directories then, Directories now) {
-        List<Integer> numbers = after.fitting(file, now);
+        List<Integer> numbers = after.matchingRules(file, now);
         if (numbers.isEmpty()) {
             unknown++;
             return;

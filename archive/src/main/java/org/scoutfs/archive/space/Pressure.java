@@ -159,7 +159,7 @@ public final class Pressure {
     }
 
     /** Notes that this agent's staging needs more room, so that the agent demands it. */
-    public void lacks(long bytes, boolean programWaits) {
+    public void noteShortage(long bytes, boolean programWaits) {
         (programWaits ? ofPrograms : ofRequests).add(bytes);
     }
 
@@ -174,7 +174,7 @@ public final class Pressure {
      *
      * @param totalBytes the size of the data device
      */
-    public void fallsShort(long bytes, long totalBytes) {
+    public void noteShortfall(long bytes, long totalBytes) {
         batchBytes = bytes <= 0 ? Long.MAX_VALUE : Math.clamp(totalBytes / 100, 1, bytes);
     }
 

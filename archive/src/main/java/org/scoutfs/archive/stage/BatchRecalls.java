@@ -52,7 +52,7 @@ public final class BatchRecalls {
          */
         @Override
         public boolean admit(long bytes) throws FsException {
-            return staging.space.take(bytes, StageSpace.Claim.REQUEST);
+            return staging.space.reserve(bytes, StageSpace.Claim.REQUEST);
         }
     }
 

@@ -36,7 +36,7 @@ public final class BulkStage implements AutoCloseable {
     private static final int BATCH = 32_768;
 
     private static final int FACTS = 1024;
-    private static final RecallQueue.Capacity PLACES = new RecallQueue.Capacity(0, 32);
+    private static final RecallQueue.Capacity CAPACITY = new RecallQueue.Capacity(0, 32);
     private static final int MAX_ROUNDS = 5;
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -72,9 +72,9 @@ public final class BulkStage implements AutoCloseable {
         this.run = new FileRun(volume, context.clock(), log, this::stage);
         this.threads = new Workers(
                 "archive-stage",
-                PLACES.threads(context.stores()),
+                CAPACITY.threads(context.stores()),
                 (name, work) -> context.stores().host().threads().platform(name, () -> guard(work)));
-        this.queue = new RecallQueue(staging, threads, PLACES, RecallLane.NONE);
+        this.queue = new RecallQueue(staging, threads, CAPACITY, RecallLane.NONE);
     }
 
     private void guard(Runnable work) {
@@ -193,7 +193,7 @@ public final class BulkStage implements AutoCloseable {
         }
         for (OfflineFile file : offline) {
             Named one = Objects.requireNonNull(named.get(file.ino()));
-            if (!settle(one, Objects.requireNonNull(results.get(file.ino())))) {
+            if (!handleResult(one, Objects.requireNonNull(results.get(file.ino())))) {
                 named.remove(file.ino());
             }
         }
@@ -226,7 +226,7 @@ public final class BulkStage implements AutoCloseable {
      * Handles the queue's result for a file, and returns whether the file is online. A file that the queue has
      * postponed is retried once, immediately.
      */
-    private boolean settle(Named file, RecallResult result) throws FsException, IOException {
+    private boolean handleResult(Named file, RecallResult result) throws FsException, IOException {
         switch (result) {
             case RecallResult.Staged _ -> {
                 return true;

@@ -50,7 +50,7 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
             if (record != null) {
                 boolean covers = record.covers(VolumeFile.State.of(file));
                 seconds = present.isEmpty() && (covers || earlier.isEmpty()) ? record.archivedSeconds() : seconds;
-                (covers ? present : earlier).add(new Copy(store, record.place()));
+                (covers ? present : earlier).add(new Copy(store, record.location()));
             }
         }
         boolean simple = !present.isEmpty()
@@ -65,10 +65,10 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
                 seconds);
     }
 
-    public @Nullable CopyLocation placeIn(ArchiveStore store) {
+    public @Nullable CopyLocation locationIn(ArchiveStore store) {
         for (Copy copy : copies) {
             if (copy.store().id() == store.id()) {
-                return copy.place();
+                return copy.location();
             }
         }
         return null;
@@ -79,7 +79,8 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
         return copies.isEmpty()
                 ? "inode " + Long.toUnsignedString(ino)
                 : String.join(
-                        " ", copies.stream().map(copy -> copy.place().object()).toList());
+                        " ",
+                        copies.stream().map(copy -> copy.location().object()).toList());
     }
 
     /** Returns the stores from which the file may be staged: those with a copy, or all if no copy is known. */

@@ -82,7 +82,7 @@ public final class ProgramRecalls {
     }
 
     /** Returns a counter that grows whenever a file is queued or finished. */
-    public long turns() {
+    public long activityCount() {
         return turns.get();
     }
 
@@ -102,8 +102,8 @@ public final class ProgramRecalls {
             places += page.size();
         }
         if (places == 0) {
-            log.troubles().over(ArchiveTrouble.STAGING);
-            cold.forEach(log.troubles()::coldIsOver);
+            log.troubles().clear(ArchiveTrouble.STAGING);
+            cold.forEach(log.troubles()::clearCold);
             cold.clear();
         }
         queue.poll();
@@ -113,7 +113,7 @@ public final class ProgramRecalls {
     private void take(List<Waiting> waiting) throws FsException {
         Map<Long, Long> offsets = new LinkedHashMap<>();
         for (Waiting one : waiting) {
-            if (queue.want(one.ino(), one.block() * BLOCK) && !readAhead.isInFlight(one.ino())) {
+            if (queue.noteWait(one.ino(), one.block() * BLOCK) && !readAhead.isInFlight(one.ino())) {
                 offsets.putIfAbsent(one.ino(), one.block() * BLOCK);
             }
         }
@@ -188,12 +188,12 @@ public final class ProgramRecalls {
         @Override
         public void ended(long ino, int uid, RecallResult result) {
             if (cold.remove(ino)) {
-                log.troubles().coldIsOver(ino);
+                log.troubles().clearCold(ino);
             }
             try {
-                settle(ino, uid, result);
+                handleResult(ino, uid, result);
             } catch (FsException e) {
-                putOff(ino, Failures.line(e));
+                reportPostponed(ino, Failures.line(e));
             } finally {
                 awaitedBytes.remove(ino);
                 turns.incrementAndGet();
@@ -201,19 +201,19 @@ public final class ProgramRecalls {
         }
     }
 
-    private void settle(long ino, int uid, RecallResult result) throws FsException {
+    private void handleResult(long ino, int uid, RecallResult result) throws FsException {
         if (result instanceof RecallResult.Later later) {
             Pressure pressure = staging.context().pressure();
             String problem = later.problem();
             if (problem != null && !(later.lacksRoom() && pressure.expectsRoom())) {
-                putOff(ino, problem);
+                reportPostponed(ino, problem);
             }
             if (later.lacksRoom() && pressure.hasTimedOut()) {
                 log.count(AgentCount.WAITS_FAILED, volume.failWaitingWrites(ino));
             }
             return;
         }
-        log.troubles().over(ArchiveTrouble.STAGING, ino);
+        log.troubles().clear(ArchiveTrouble.STAGING, ino);
         switch (result) {
             case RecallResult.Cold _ -> waitsForCold(ino);
             case RecallResult.Unloaded _ -> requestLoad(ino, uid);
@@ -225,7 +225,7 @@ public final class ProgramRecalls {
     }
 
     private void waitsForCold(long ino) {
-        log.troubles().waitsForCold(ino, volume.name(ino));
+        log.troubles().reportCold(ino, volume.name(ino));
         cold.add(ino);
     }
 
@@ -262,7 +262,7 @@ public final class ProgramRecalls {
                 + Counted.of(failed, "waiting operation fails", "waiting operations fail") + ": " + why);
     }
 
-    private void putOff(long ino, String why) {
+    private void reportPostponed(long ino, String why) {
         String name = volume.name(ino);
         log.count(AgentCount.STAGES_PUT_OFF, 1);
         log.troubles().report(ArchiveTrouble.STAGING, ino, name + ": " + why);

@@ -161,7 +161,7 @@ final class ReadAhead {
     }
 
     private static boolean isBatched(OfflineFile file) {
-        return file.simple() && file.copies().stream().anyMatch(copy -> SmallObjects.isGrouped(copy.place()));
+        return file.simple() && file.copies().stream().anyMatch(copy -> SmallObjects.isGrouped(copy.location()));
     }
 
     private static boolean isSingle(OfflineFile file) {

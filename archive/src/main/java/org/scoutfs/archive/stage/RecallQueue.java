@@ -60,7 +60,7 @@ public final class RecallQueue {
     private final Recaller aheadRecaller;
 
     private final Executor threads;
-    private final Capacity places;
+    private final Capacity capacity;
     private final RecallLane loading;
     private final Map<Priority, Backoff<Long>> retries;
 
@@ -141,13 +141,13 @@ public final class RecallQueue {
      * @param threads an executor with {@link Capacity#threads} threads
      * @param loading takes the requested files whose media this process can load
      */
-    public RecallQueue(Staging staging, Executor threads, Capacity places, RecallLane loading) {
+    public RecallQueue(Staging staging, Executor threads, Capacity capacity, RecallLane loading) {
         this.staging = staging;
         this.stores = staging.stores();
         this.recaller = new Recaller(staging);
         this.aheadRecaller = new Recaller(new Staging(staging, CopyAccess.CHECK));
         this.threads = threads;
-        this.places = places;
+        this.capacity = capacity;
         this.loading = loading;
         this.lackingRoom = new Backoff<>(staging.clock, ROOM_RETRY_NANOS, ROOM_RETRY_NANOS);
         this.retries = Map.of(
@@ -190,7 +190,7 @@ public final class RecallQueue {
     }
 
     /** Postpones the request for a file as if it had failed. */
-    void putOffRequest(long ino) {
+    void postponeRequest(long ino) {
         retries(Priority.REQUEST).failed(ino);
     }
 
@@ -200,10 +200,10 @@ public final class RecallQueue {
      * @return whether the caller has to add the file: it is not queued for a program, and the pause after its last
      *     failure is over
      */
-    boolean want(long ino, long offset) {
+    boolean noteWait(long ino, long offset) {
         StageJob job = recalled.get(ino);
         if (job != null) {
-            job.want(offset);
+            job.noteWait(offset);
         }
         return job == null
                 && !lackingRoom.isPaused(ino)
@@ -232,7 +232,7 @@ public final class RecallQueue {
         enqueue(
                 files.stream()
                         .filter(file -> !retries(Priority.AHEAD).isPaused(file.ino()) && requested.add(file.ino()))
-                        .map(file -> new Queued(aheadRecaller.whole(file), uid, Priority.AHEAD, NOBODY, true))
+                        .map(file -> new Queued(aheadRecaller.wholeFilePiece(file), uid, Priority.AHEAD, NOBODY, true))
                         .toList(),
                 false);
         poll();
@@ -253,7 +253,7 @@ public final class RecallQueue {
         enqueue(
                 Stream.concat(
                                 plan.batches().stream().map(batch -> new Piece(batch, null)),
-                                plan.singles().stream().map(recaller::whole))
+                                plan.singles().stream().map(recaller::wholeFilePiece))
                         .map(piece -> new Queued(piece, uid, Priority.REQUEST, listener, true))
                         .toList(),
                 false);
@@ -369,8 +369,8 @@ public final class RecallQueue {
                 Lane lane = lane(route);
                 int count = running.getOrDefault(lane, 0);
                 boolean isExtra = count >= lane.priority.assured;
-                StoreLink.Slot slot = isExtra && count < places(lane) ? slot(route, lane) : null;
-                if (isExtra ? slot != null : count < places(lane)) {
+                StoreLink.Slot slot = isExtra && count < capacity(lane) ? slot(route, lane) : null;
+                if (isExtra ? slot != null : count < capacity(lane)) {
                     Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route));
                     Queued next = pieces.next();
                     if (!pieces.isEmpty()) {
@@ -404,11 +404,11 @@ public final class RecallQueue {
      * Returns how many pieces a lane may run at once. While programs are served from a store, its requests are limited
      * to one: programs come first, but cannot starve the requests.
      */
-    private int places(Lane lane) {
+    private int capacity(Lane lane) {
         return switch (lane.priority) {
-            case PROGRAM -> places.programs;
-            case AHEAD -> places.requests;
-            case REQUEST -> running.getOrDefault(new Lane(lane.store, Priority.PROGRAM), 0) > 0 ? 1 : places.requests;
+            case PROGRAM -> capacity.programs;
+            case AHEAD -> capacity.requests;
+            case REQUEST -> running.getOrDefault(new Lane(lane.store, Priority.PROGRAM), 0) > 0 ? 1 : capacity.requests;
         };
     }
 
@@ -452,7 +452,8 @@ public final class RecallQueue {
             if (queued.first && queued.priority == Priority.PROGRAM) {
                 queued.listener.starting(files.getFirst().ino(), queued.uid);
             }
-            RecallResult result = (queued.priority == Priority.AHEAD ? aheadRecaller : recaller).slice(queued.piece);
+            RecallResult result =
+                    (queued.priority == Priority.AHEAD ? aheadRecaller : recaller).stageSlice(queued.piece);
             measure(now, result instanceof RecallResult.Staged && job.hasRead());
             if (result == null) {
                 // A request continues before the next one starts, so that each file is read in one go.
@@ -479,7 +480,11 @@ public final class RecallQueue {
         List<OfflineFile> files = queued.piece.files;
         List<OfflineFile> left =
                 files.stream().anyMatch(file -> recaller.heldUp(file) != null) ? files : staging.small.stage(files);
-        enqueue(left.stream().map(file -> queued.next(recaller.whole(file))).toList(), true);
+        enqueue(
+                left.stream()
+                        .map(file -> queued.next(recaller.wholeFilePiece(file)))
+                        .toList(),
+                true);
         Set<Long> offline = left.stream().map(OfflineFile::ino).collect(Collectors.toSet());
         end(queued, files.stream().filter(file -> !offline.contains(file.ino())).toList(), new RecallResult.Staged());
         return left.isEmpty();

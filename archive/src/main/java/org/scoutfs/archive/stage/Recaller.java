@@ -56,7 +56,7 @@ public final class Recaller {
     }
 
     /** Returns the piece that stages all of one file. */
-    public Piece whole(OfflineFile file) {
+    public Piece wholeFilePiece(OfflineFile file) {
         return new Piece(List.of(file), new StageJob(staging, file.ino(), StageJob.WHOLE));
     }
 
@@ -82,7 +82,7 @@ public final class Recaller {
      * @return the file's result; null if more slices are needed
      * @throws FsException if the mount has ended
      */
-    public @Nullable RecallResult slice(Piece piece) throws FsException {
+    public @Nullable RecallResult stageSlice(Piece piece) throws FsException {
         OfflineFile file = piece.files.getFirst();
         StageJob job = Objects.requireNonNull(piece.job);
         RecallResult held = heldUp(file);
@@ -90,7 +90,7 @@ public final class Recaller {
             return held;
         }
         try {
-            return job.slice() == StageJob.Outcome.DONE ? done(job) : null;
+            return job.stageSlice() == StageJob.Outcome.DONE ? done(job) : null;
         } catch (DamagedObjectException e) {
             return lost(file.ino(), Reason.of(e), false);
         } catch (UnloadedException e) {
@@ -110,7 +110,7 @@ public final class Recaller {
         if (damage != null) {
             return lost(job.ino(), damage, true);
         }
-        staging.log.troubles().over(ArchiveTrouble.LOST, job.ino());
+        staging.log.troubles().clear(ArchiveTrouble.LOST, job.ino());
         return new RecallResult.Staged();
     }
 

@@ -186,7 +186,7 @@ public final class RequestedRecalls {
         users.keySet().retainAll(present);
         waiting.share();
         gather(reading);
-        settle(indexes);
+        endRequests(indexes);
         return !reading.isEmpty() || !given.isEmpty();
     }
 
@@ -209,13 +209,13 @@ public final class RequestedRecalls {
     }
 
     private void takeReturned() {
-        for (SharedQueue.Returned<OfflineFile> one : waiting.returned()) {
+        for (SharedQueue.Returned<OfflineFile> one : waiting.takeReturned()) {
             if (one.done()) {
                 // Note the use here, because the mover's own note arrives only seconds later, through the stores.
-                staging.stores().used(one.file().ino(), staging.context().nowSeconds());
+                staging.stores().recordUse(one.file().ino(), staging.context().nowSeconds());
                 ended.add(new Ended(one.file().ino(), one.line(), new RecallResult.Staged()));
             } else {
-                waiting.keep(one.line(), one.file());
+                waiting.addLocal(one.line(), one.file());
                 lines.add(one.line());
             }
         }
@@ -285,7 +285,7 @@ public final class RequestedRecalls {
             }
         }
         // These entries are stale, or are attributes of another program in the same index.
-        due.keySet().forEach(queue::putOffRequest);
+        due.keySet().forEach(queue::postponeRequest);
         files.sort(OfflineFile.STORE_ORDER);
         files.forEach(file -> waiting.add(uid, file));
         lines.add(uid);
@@ -294,7 +294,7 @@ public final class RequestedRecalls {
     /**
      * Ends the requests of the files that are online or have failed for good. The other requests stay for a later pass.
      */
-    private void settle(VolumeIndexes indexes) throws FsException {
+    private void endRequests(VolumeIndexes indexes) throws FsException {
         List<Ended> results = new ArrayList<>();
         for (Ended next = ended.poll(); next != null; next = ended.poll()) {
             results.add(next);
@@ -317,7 +317,7 @@ public final class RequestedRecalls {
         }
         report(results);
         Set<Long> stay = new RequestMarks(staging.volume, indexes).end(over, failures);
-        stay.forEach(queue::putOffRequest);
+        stay.forEach(queue::postponeRequest);
         incomplete |= !stay.isEmpty();
         if (!over.isEmpty() && given.isEmpty()) {
             indexes.refresh();

@@ -48,9 +48,9 @@ public final class SmallStaging {
         List<List<OfflineFile>> batches = new ArrayList<>();
         for (ArchiveStore store : staging.stores().bestFirst(staging.stores().all())) {
             for (SmallObjects group : groups(List.copyOf(left.values()), store)) {
-                batches.add(group.places().stream()
-                        .map(place ->
-                                Objects.requireNonNull(left.remove(place.name().ino())))
+                batches.add(group.locations().stream()
+                        .map(location -> Objects.requireNonNull(
+                                left.remove(location.name().ino())))
                         .toList());
             }
         }
@@ -61,7 +61,7 @@ public final class SmallStaging {
     private static List<SmallObjects> groups(List<OfflineFile> files, ArchiveStore store) {
         return SmallObjects.group(files.stream()
                 .filter(OfflineFile::simple)
-                .map(file -> file.placeIn(store))
+                .map(file -> file.locationIn(store))
                 .filter(Objects::nonNull)
                 .toList());
     }
@@ -72,7 +72,7 @@ public final class SmallStaging {
      * @return the files that are still offline
      */
     List<OfflineFile> stage(List<OfflineFile> batch) throws FsException {
-        if (!staging.space.has(batch.stream().mapToLong(OfflineFile::bytes).sum(), StageSpace.Claim.REQUEST)) {
+        if (!staging.space.hasRoom(batch.stream().mapToLong(OfflineFile::bytes).sum(), StageSpace.Claim.REQUEST)) {
             return batch;
         }
         Map<Long, List<Copy>> copies = new LinkedHashMap<>();
@@ -82,8 +82,8 @@ public final class SmallStaging {
         for (OfflineFile file : batch) {
             SmallObjects.Contents contents = read.get(file.ino());
             file.copies().stream()
-                    .filter(copy -> contents != null && copy.place().equals(contents.place()))
-                    .forEach(copy -> copy.store().staged().add(copy.place(), 0, seconds));
+                    .filter(copy -> contents != null && copy.location().equals(contents.location()))
+                    .forEach(copy -> copy.store().staged().add(copy.location(), 0, seconds));
         }
         return stage(batch, read);
     }
@@ -101,7 +101,7 @@ public final class SmallStaging {
             // A file of only zeros is left to its job, which makes it a hole.
             if (contents != null && !StoredObject.isZero(MemorySegment.ofArray(contents.bytes()))) {
                 call.add(new StagedFile(
-                        file.ino(), contents.place().name().version(), MemorySegment.ofArray(contents.bytes())));
+                        file.ino(), contents.location().name().version(), MemorySegment.ofArray(contents.bytes())));
                 callBytes += file.bytes();
             }
             if (call.size() == CALL_FILES || callBytes >= CALL_BYTES) {
@@ -118,14 +118,14 @@ public final class SmallStaging {
         long bytes = files.stream()
                 .mapToLong(file -> VolumeFile.wholeBlocks(file.contents().byteSize()))
                 .sum();
-        if (files.isEmpty() || staging.stop.getAsBoolean() || !staging.space.take(bytes, StageSpace.Claim.REQUEST)) {
+        if (files.isEmpty() || staging.stop.getAsBoolean() || !staging.space.reserve(bytes, StageSpace.Claim.REQUEST)) {
             return Set.of();
         }
         Set<Long> done = staging.volume.stageSmall(files);
         long seconds = staging.clock.wallTime().seconds();
         for (StagedFile file : files) {
             if (done.contains(file.ino())) {
-                staging.stores().used(file.ino(), seconds);
+                staging.stores().recordUse(file.ino(), seconds);
                 staging.log.count(AgentCount.BYTES_STAGED, file.contents().byteSize());
             }
         }

@@ -56,7 +56,8 @@ public final class Sources {
     }
 
     /** Returns which version of the contents the offline blocks of a file had when they were released. */
-    public OfflineContents released(long ino, VolumeFile file, VolumeFile.State state) throws FsException, IOException {
+    public OfflineContents releasedContents(long ino, VolumeFile file, VolumeFile.State state)
+            throws FsException, IOException {
         OfflineContents released = OfflineContents.of(ino, file, state, stores.all());
         OfflineContents archived = acceptsOlder ? OfflineContents.lastArchived(ino, file, state, stores.all()) : null;
         if (archived == null || archived.version() == released.version()) {
@@ -117,7 +118,7 @@ public final class Sources {
                 records.put(copies.getLast(), record);
             }
         }
-        IOException absent = absent(ino, file);
+        IOException absent = whyStoreAbsent(ino, file);
         if (copies.isEmpty()) {
             throw absent != null ? absent : noCopy(ino, file, reasons);
         }
@@ -130,7 +131,7 @@ public final class Sources {
     }
 
     /** Returns why a store that may have the file is not open; null if there is no such store. */
-    private @Nullable IOException absent(long ino, VolumeFile file) throws FsException {
+    private @Nullable IOException whyStoreAbsent(long ino, VolumeFile file) throws FsException {
         for (StoreSet.Missing store : stores.missing()) {
             if (store.id() == 0 || hasRecord(ino, file, store.id())) {
                 return new IOException(Reason.of(store.why()));
@@ -174,7 +175,7 @@ public final class Sources {
             long ino, VolumeFile file, OfflineContents contents, ArchiveStore store, @Nullable ArchiveRecord record)
             throws IOException, FsException {
         if (record != null && record.version() == contents.version()) {
-            return record.place();
+            return record.location();
         }
         boolean namedByDigest = store.recordName().equals(ArchiveStore.RECORD);
         for (ArchiveStore other : namedByDigest ? stores.all() : List.<ArchiveStore>of()) {
@@ -188,7 +189,7 @@ public final class Sources {
             return vouched;
         }
         if (record != null && contents.grewSince(record)) {
-            return record.place();
+            return record.location();
         }
         throw new DamagedObjectException(
                 record == null

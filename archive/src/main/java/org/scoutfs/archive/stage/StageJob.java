@@ -26,7 +26,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * Stages one file part by part, and verifies each part before it is written. Not thread-safe, except for {@link #want}.
+ * Stages one file part by part, and verifies each part before it is written. Not thread-safe, except for
+ * {@link #noteWait}.
  *
  * <p>The job works in slices, so that a few large files cannot occupy all threads while small files wait.
  */
@@ -137,7 +138,7 @@ final class StageJob {
     }
 
     /** Notes that a program waits for this offset, so that it is staged next. */
-    void want(long offset) {
+    void noteWait(long offset) {
         wantedByte = offset;
         wanted = true;
     }
@@ -171,7 +172,7 @@ final class StageJob {
      * @throws FsException if the volume refuses the contents; ESTALE if the file has no name any more, or has changed
      *     and must be checked again
      */
-    Outcome slice() throws IOException, FsException {
+    Outcome stageSlice() throws IOException, FsException {
         try (VolumeFile file = volume.open(ino, Volume.Access.WRITE)) {
             VolumeFile.State state = file.state();
             if (!state.regular() || state.offline() == 0) {
@@ -182,10 +183,10 @@ final class StageJob {
                 // Check the room first, because opening a small copy already reads it.
                 checkRoom(file, state.offline() * BLOCK);
             }
-            OfflineContents released = sources.released(ino, file, state);
+            OfflineContents released = sources.releasedContents(ino, file, state);
             try (CopyReader source = sources.open(ino, file, released, access);
                     Arena arena = Arena.ofConfined()) {
-                return slice(file, released, source, arena);
+                return stageSlice(file, released, source, arena);
             }
         }
     }
@@ -197,19 +198,19 @@ final class StageJob {
      */
     private void checkRoom(VolumeFile file, long needed) throws FsException {
         neededBytes = needed;
-        if (isAwaited() || space.has(needed, Claim.REQUEST)) {
+        if (isAwaited() || space.hasRoom(needed, Claim.REQUEST)) {
             return;
         }
         long awaited = LoadRequests.awaitedByte(file.record(LoadRequests.AWAITED_BYTE));
         if (awaited < 0) {
-            throw space.full(needed, Claim.REQUEST);
+            throw space.demandAndFail(needed, Claim.REQUEST);
         }
         wantedByte = awaited;
         windowParts = Math.max(READ_AHEAD_PARTS, space.available(Claim.AHEAD) / 2 / PART);
         space.demand(Math.min(needed, volume.space().totalBytes() / 4), Claim.AHEAD);
     }
 
-    private Outcome slice(VolumeFile file, OfflineContents released, CopyReader source, Arena arena)
+    private Outcome stageSlice(VolumeFile file, OfflineContents released, CopyReader source, Arena arena)
             throws IOException, FsException {
         StagePlan parts = plan;
         boolean begins = parts == null;
@@ -225,7 +226,7 @@ final class StageJob {
         long needed = Math.min(current.offline() * BLOCK, storedBytes);
         checkRoom(file, needed);
         boolean inWindow = windowParts >= 0;
-        boolean partial = inWindow || recall && !space.has(2 * needed, Claim.AHEAD);
+        boolean partial = inWindow || recall && !space.hasRoom(2 * needed, Claim.AHEAD);
         if (partial && !inWindow) {
             if (wantedByte < 0) {
                 return Outcome.DONE;
@@ -253,8 +254,8 @@ final class StageJob {
             // many begin at the same time.
             boolean isFirst = begins && i == 0;
             Claim claim = isAwaited() ? Claim.AWAITED : isFirst && needed <= 2 * PART ? Claim.REQUEST : Claim.AHEAD;
-            if (bytes > 0 && !space.take(bytes, claim)) {
-                FsException full = space.full(bytes, claim);
+            if (bytes > 0 && !space.reserve(bytes, claim)) {
+                FsException full = space.demandAndFail(bytes, claim);
                 if (isAwaited() && i > 0) {
                     return Outcome.DONE;
                 }
@@ -276,7 +277,7 @@ final class StageJob {
         if (damage != null) {
             return Outcome.DONE;
         }
-        stores.used(ino, clock.wallTime().seconds());
+        stores.recordUse(ino, clock.wallTime().seconds());
         VolumeFile.State now = file.state();
         if (now.offline() > 0 && source.version() == released.version()) {
             zeroFrom(file, VolumeFile.wholeBlocks(source.size()), buffer);
@@ -284,9 +285,9 @@ final class StageJob {
         }
         if (now.offline() > 0
                 && !file.offline(0, now.size()).isEmpty()
-                && sources.released(ino, file, now).version() == released.version()) {
+                && sources.releasedContents(ino, file, now).version() == released.version()) {
             // Blocks are offline again. If the file does not fit, they may have been released behind its reader.
-            return partial ? Outcome.DONE : onceMore(now);
+            return partial ? Outcome.DONE : restart(now);
         }
         log.count(AgentCount.FILES_STAGED, 1);
         return Outcome.DONE;
@@ -320,7 +321,7 @@ final class StageJob {
     }
 
     /** Starts over, because the file was released while it was being staged. Fails after {@link #ROUNDS_MAX} rounds. */
-    private Outcome onceMore(VolumeFile.State state) throws FsException {
+    private Outcome restart(VolumeFile.State state) throws FsException {
         plan = null;
         if (++rounds < ROUNDS_MAX) {
             return Outcome.AGAIN;
@@ -390,7 +391,9 @@ final class StageJob {
             return;
         }
         Copy from = Objects.requireNonNull(source.last());
-        from.store().staged().add(from.place(), part.first(), clock.wallTime().seconds());
+        from.store()
+                .staged()
+                .add(from.location(), part.first(), clock.wallTime().seconds());
         if (StoredObject.isZero(contents) && punch(file, offset, offset + PART)) {
             return;
         }
@@ -437,7 +440,7 @@ final class StageJob {
                     throw e;
                 }
                 current = file.state();
-                if (sources.released(ino, file, current).version() != plannedVersion) {
+                if (sources.releasedContents(ino, file, current).version() != plannedVersion) {
                     throw new FsException(Errno.ESTALE, "it has changed while it was staged", e);
                 }
             }

@@ -65,7 +65,7 @@ final class StageSpace {
     }
 
     /** Whether there is room to stage this number of bytes. */
-    boolean has(long bytes, Claim claim) throws FsException {
+    boolean hasRoom(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
             if (available(claim, bytes, false) >= bytes || available(claim, bytes, true) >= bytes) {
@@ -101,7 +101,7 @@ final class StageSpace {
      * reserve.
      */
     boolean isAmple(long bytes) throws FsException {
-        return has(AMPLE_FACTOR * bytes + volume.space().reserveBytes(), Claim.AHEAD);
+        return hasRoom(AMPLE_FACTOR * bytes + volume.space().reserveBytes(), Claim.AHEAD);
     }
 
     /**
@@ -120,10 +120,10 @@ final class StageSpace {
     }
 
     /** Reserves room for bytes that are about to be staged. Returns false if there is not enough. */
-    boolean take(long bytes, Claim claim) throws FsException {
+    boolean reserve(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
-            if (!has(bytes, claim)) {
+            if (!hasRoom(bytes, claim)) {
                 return false;
             }
             long now = clock.nanoTime();
@@ -177,7 +177,7 @@ final class StageSpace {
         try {
             Volume.Space known = space == null ? volume.space() : space;
             if (bytes <= known.totalBytes() - known.reserveBytes()) {
-                pressure.lacks(bytes, claim == Claim.AWAITED);
+                pressure.noteShortage(bytes, claim == Claim.AWAITED);
             }
         } finally {
             lock.unlock();
@@ -185,7 +185,7 @@ final class StageSpace {
     }
 
     /** Demands room for contents that do not fit, and returns the ENOSPC exception for them. */
-    FsException full(long bytes, Claim claim) throws FsException {
+    FsException demandAndFail(long bytes, Claim claim) throws FsException {
         demand(bytes, claim);
         Volume.Space now = volume.space();
         return new FsException(

@@ -132,7 +132,7 @@ public final class Staging {
             boolean large = bytes > device.totalBytes() / 100.0 * pressure.requestPercent();
             boolean fits = wanted <= (program ? forPrograms : large ? forLarge : forRequests);
             if (!fits && wanted <= device.totalBytes() - device.reserveBytes()) {
-                pressure.lacks(wanted, program);
+                pressure.noteShortage(wanted, program);
             }
             return fits;
         };
@@ -194,7 +194,7 @@ public final class Staging {
         StageJob job = new StageJob(this, ino, StageJob.WHOLE);
         for (int changes = 0; ; ) {
             try {
-                if (job.slice() != StageJob.Outcome.AGAIN) {
+                if (job.stageSlice() != StageJob.Outcome.AGAIN) {
                     break;
                 }
             } catch (FsException e) {

@@ -46,7 +46,7 @@ import org.scoutfs.host.Host;
  * could not archive. At most {@link #MAX_SAMPLES} files of each kind are opened, and the totals are extrapolated from
  * them.
  *
- * @param files the number of files: at most {@link #MOST} changed ones, plus those that could not be archived
+ * @param files the number of files: at most {@link #MAX_FILES} changed ones, plus those that could not be archived
  * @param bytes their total size
  * @param onlineBytes the space that they take on the data device; {@link #NOT_WANTED} for a store that gets no more
  *     copies
@@ -58,7 +58,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
     public static final long NOT_WANTED = -1;
 
     static final int MAX_SAMPLES = 200;
-    static final int MOST = 100_000;
+    static final int MAX_FILES = 100_000;
     private static final int BATCH = 1000;
 
     /** Creates a backlog whose files were all counted, and are all online. */
@@ -136,7 +136,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
         VolumeIndexes indexes = volume.indexes();
         IndexMark due = Exclusion.mark(store.id(), true);
         List<Long> inos = new ArrayList<>();
-        for (Marked next = new Marked(due, 0); indexes != null && inos.size() < MOST; ) {
+        for (Marked next = new Marked(due, 0); indexes != null && inos.size() < MAX_FILES; ) {
             List<Marked> batch = indexes.marked(next, BATCH).stream()
                     .filter(entry -> entry.mark().equals(due))
                     .toList();
@@ -184,8 +184,10 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
     private static ArchiveBacklog of(Volume volume, StorePosition position, List<Long> inos) throws FsException {
         Part again = Part.of(volume, List.copyOf(position.again()));
         Part changed = Part.of(volume, inos);
-        long files =
-                again.files + changed.files + position.left() - position.again().size();
+        long files = again.files
+                + changed.files
+                + position.unarchivedFiles()
+                - position.again().size();
         return new ArchiveBacklog(
                 volume.fsid(),
                 files,
@@ -194,14 +196,14 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
                 again.files == 0 || changed.files == 0
                         ? again.oldest + changed.oldest
                         : Math.min(again.oldest, changed.oldest),
-                inos.size() >= MOST
+                inos.size() >= MAX_FILES
                         || files == 0 && Math.max(inos.size(), position.again().size()) > MAX_SAMPLES);
     }
 
     private static List<Long> changed(Volume volume, StorePosition position) throws FsException {
         List<Long> inos = new ArrayList<>();
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), BATCH);
-        while (inos.size() < MOST && inos.addAll(index.nextInos())) {
+        while (inos.size() < MAX_FILES && inos.addAll(index.nextInos())) {
             // The condition reads the index up to its end, or up to the limit.
         }
         return inos;
@@ -218,7 +220,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
             if (changes != null) {
                 changes.read(stableSeq, record -> {
                     if (record.kind() == CatalogRecord.Kind.INODE
-                            && found.size() < MOST
+                            && found.size() < MAX_FILES
                             && !counted.contains(record.ino())) {
                         CatalogInode inode = CatalogInode.decode(record.value());
                         InodeItem item = inode.item();
@@ -245,7 +247,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
                         .mapToLong(item -> item.ctime().seconds())
                         .min()
                         .orElse(0),
-                found.size() >= MOST);
+                found.size() >= MAX_FILES);
     }
 
     private record Part(long files, long bytes, long onlineBytes, long oldest) {

@@ -78,7 +78,7 @@ public record ArchiveProgress(
             long about = 0;
             for (Map<String, String> agent : reported) {
                 long count = number(agent, "cold_objects");
-                if (count > 0 && nowSeconds - seconds(agent) < FRESH_SECONDS) {
+                if (count > 0 && nowSeconds - reportTime(agent) < FRESH_SECONDS) {
                     objects += count;
                     since = Math.min(since, number(agent, "cold_since"));
                     about = Math.max(about, number(agent, "cold_until"));
@@ -126,7 +126,7 @@ public record ArchiveProgress(
 
     public static ArchiveProgress of(ArchiveStore store, HostClock clock) throws IOException {
         List<Map<String, String>> reported = reports(store);
-        Agent agent = store.isLocked() ? Agent.RUNNING : endsByItself(reported) ? Agent.DONE : Agent.MISSING;
+        Agent agent = store.isLocked() ? Agent.RUNNING : lastRanOnce(reported) ? Agent.DONE : Agent.MISSING;
         VerifyState verification = VerifyState.read(store.storage());
         String unverified = verification == null
                 ? ""
@@ -167,8 +167,8 @@ public record ArchiveProgress(
     private static Map<String, String> reportOfArchiver(List<Map<String, String>> reported, long nowSeconds) {
         return reported.stream()
                 .filter(agent -> "true".equals(agent.get("archives")))
-                .max(Comparator.comparingLong(ArchiveProgress::seconds))
-                .filter(agent -> nowSeconds - seconds(agent) < FRESH_SECONDS)
+                .max(Comparator.comparingLong(ArchiveProgress::reportTime))
+                .filter(agent -> nowSeconds - reportTime(agent) < FRESH_SECONDS)
                 .orElse(Map.of());
     }
 
@@ -193,7 +193,7 @@ public record ArchiveProgress(
         }
         for (Map<String, String> agent : reported) {
             boolean ends = agent.getOrDefault("once", "").equals("true");
-            if (ends || nowSeconds - seconds(agent) < FRESH_SECONDS) {
+            if (ends || nowSeconds - reportTime(agent) < FRESH_SECONDS) {
                 for (ArchiveTrouble trouble : ArchiveTrouble.values()) {
                     String text = agent.get(trouble.line());
                     if (text != null) {
@@ -207,11 +207,11 @@ public record ArchiveProgress(
 
     /** Returns whether the agent with this status may still be running. */
     public static boolean mayRun(Map<String, String> reported, long nowSeconds) {
-        return !"true".equals(reported.get("once")) && nowSeconds - seconds(reported) < FRESH_SECONDS;
+        return !"true".equals(reported.get("once")) && nowSeconds - reportTime(reported) < FRESH_SECONDS;
     }
 
     /** Returns the Unix time at which an agent wrote its status; -1 if the status has no time. */
-    public static long seconds(Map<String, String> reported) {
+    public static long reportTime(Map<String, String> reported) {
         return number(reported, "time");
     }
 
@@ -221,12 +221,12 @@ public record ArchiveProgress(
     }
 
     /** Returns whether the last agent that archived was run with {@code --once}. */
-    private static boolean endsByItself(List<Map<String, String>> reported) {
+    private static boolean lastRanOnce(List<Map<String, String>> reported) {
         long last = -1;
         boolean once = false;
         for (Map<String, String> agent : reported) {
-            if (agent.getOrDefault("archives", "").equals("true") && seconds(agent) > last) {
-                last = seconds(agent);
+            if (agent.getOrDefault("archives", "").equals("true") && reportTime(agent) > last) {
+                last = reportTime(agent);
                 once = agent.getOrDefault("once", "").equals("true");
             }
         }

@@ -41,7 +41,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
     /** Builds the explanation for a file from its status and its obstacles. */
     public static Explanation of(
             FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
-        Plan plan = heldUp(plan(file, stores, defaults, now), file, obstacles);
+        Plan plan = applyObstacles(plan(file, stores, defaults, now), file, obstacles);
         if (obstacles.down().isEmpty()
                 && !file.hasDamagedCopy()
                 && obstacles.damaged().isEmpty()) {
@@ -53,7 +53,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 + (plan.needsAdministrator() || !media.isEmpty() ? "; ask the administrator" : "");
         return new Explanation(
                 file.rule().name(),
-                sound(file, obstacles).size(),
+                storesWithUsableCopy(file, obstacles).size(),
                 file.wanted().size(),
                 plan.step(),
                 plan.whenSeconds(),
@@ -84,7 +84,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         try {
             Plan plan = plain;
             for (Outlook outlook : stores.stream()
-                    .map(store -> store.way(Outlook.class, Outlook.NONE))
+                    .map(store -> store.implementationOf(Outlook.class, Outlook.NONE))
                     .distinct()
                     .toList()) {
                 plan = outlook.adjust(plan, file, stores, now);
@@ -96,15 +96,15 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
     }
 
     /** Returns the ids of the stores that have a copy of the file which is not known to be damaged or lost. */
-    private static List<Long> sound(FileStatus file, Obstacles obstacles) {
+    private static List<Long> storesWithUsableCopy(FileStatus file, Obstacles obstacles) {
         return file.copies().stream()
                 .map(ArchiveRecord::store)
                 .filter(store -> !obstacles.isGone(store))
                 .toList();
     }
 
-    private static Plan heldUp(Plan plan, FileStatus file, Obstacles obstacles) {
-        List<Long> sound = sound(file, obstacles);
+    private static Plan applyObstacles(Plan plan, FileStatus file, Obstacles obstacles) {
+        List<Long> sound = storesWithUsableCopy(file, obstacles);
         boolean staging = plan.step() == Step.STAGE;
         boolean lost = sound.isEmpty() && file.state().offline() > 0;
         if (file.isStranded()) {
@@ -123,7 +123,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 ? !sound.isEmpty() && obstacles.down().containsAll(sound)
                 : plan.step() != Step.NOTHING && !Collections.disjoint(file.wanted(), obstacles.down());
         if (down) {
-            return plan.heldUp("waits for a store that does not answer");
+            return plan.blocked("waits for a store that does not answer");
         }
         return staging && file.state().offline() * VolumeFile.BLOCK > obstacles.roomBytes()
                 ? new Plan(plan.step(), 0, "waits for room on the data device", Plan.Hold.ROOM)
@@ -139,7 +139,9 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 .waitSeconds(file.rule().settleSeconds(), file.state(), recorded);
         long when = Math.max(now, Math.min(now, file.facts().ctime().seconds()) + wait);
         return new Plan(
-                Step.ARCHIVE, when, "archived " + in(when - now) + (when > now ? ", if it does not change" : ""));
+                Step.ARCHIVE,
+                when,
+                "archived " + describeDelay(when - now) + (when > now ? ", if it does not change" : ""));
     }
 
     private static Plan release(RuledFile file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
@@ -154,7 +156,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
             return Plan.nothing(file.state().offline() > 0 ? "its stub stays online" : "it is no larger than its stub");
         }
         boolean pinned = file.pinnedUntil() > now;
-        String pin = pinned ? "; its pin ends " + in(file.pinnedUntil() - now) : "";
+        String pin = pinned ? "; its pin ends " + describeDelay(file.pinnedUntil() - now) : "";
         String stub = rule.stub().equals(Stub.NONE) ? "" : "; its stub stays online";
         String forSpace = "when the data device is " + defaults.highPercent() + " % full";
         boolean watermark = defaults.highPercent() <= 100;
@@ -171,10 +173,11 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         return new Plan(
                 Step.RELEASE,
                 when,
-                "released " + in(when - now) + (watermark && when > now ? ", or " + forSpace : "") + pin + stub);
+                "released " + describeDelay(when - now) + (watermark && when > now ? ", or " + forSpace : "") + pin
+                        + stub);
     }
 
-    private static String in(long seconds) {
+    private static String describeDelay(long seconds) {
         return seconds <= 0 ? "soon" : "in " + Amounts.longDuration(seconds);
     }
 

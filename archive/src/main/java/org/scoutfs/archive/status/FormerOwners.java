@@ -46,7 +46,7 @@ public final class FormerOwners {
             for (Map.Entry<Long, String> mount : mountPoints.entrySet()) {
                 if (mount.getKey() != store.fsid()) {
                     try (Volume volume = new MountedVolume(mount.getValue())) {
-                        if (is(volume, store)) {
+                        if (isFormerOwner(volume, store)) {
                             found.put(mount.getKey(), finding(volume, mount.getValue(), store));
                         }
                     } catch (FsException e) {
@@ -69,7 +69,7 @@ public final class FormerOwners {
      * Returns whether a restore took the store away from this volume, or this volume was restored and could not take
      * the store over. False for a volume that was restored as a drill.
      */
-    public static boolean is(Volume volume, ArchiveStore store) throws FsException {
+    public static boolean isFormerOwner(Volume volume, ArchiveStore store) throws FsException {
         return !Ownership.isOwner(volume, store) && Handover.mayAdopt(volume, store);
     }
 

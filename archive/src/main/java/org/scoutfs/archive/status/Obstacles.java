@@ -71,8 +71,8 @@ public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<L
         return new OfStore(
                 record != null
                         && note != null
-                        && note.place().equals(record.place().toString()),
-                current == null ? MediumState.TRUSTED : store.layout().mediumState(current.place()));
+                        && note.place().equals(record.location().toString()),
+                current == null ? MediumState.TRUSTED : store.layout().mediumState(current.location()));
     }
 
     /** Returns whether the file's copy in a store is known to be damaged or on a lost medium. */

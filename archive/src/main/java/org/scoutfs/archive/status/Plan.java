@@ -42,7 +42,7 @@ public record Plan(Explanation.Step step, long whenSeconds, String text, Hold ho
     }
 
     /** Returns the same step, blocked until an administrator acts. */
-    public Plan heldUp(String why) {
+    public Plan blocked(String why) {
         return new Plan(step, 0, why, Hold.TROUBLE);
     }
 

@@ -31,7 +31,7 @@ public record Rates(long archiving, long staging) {
     }
 
     private static boolean isOfLastMinute(Map<String, String> agent, long nowSeconds) {
-        return nowSeconds - ArchiveProgress.seconds(agent) < ByteRate.WINDOW_SECONDS;
+        return nowSeconds - ArchiveProgress.reportTime(agent) < ByteRate.WINDOW_SECONDS;
     }
 
     /** Returns whether a line of an agent's status is a rate that is too old, and so counts as 0. */

@@ -104,7 +104,7 @@ public final class StrandedSearch {
             }
             over.remove(file.ino());
         }
-        over.forEach(ino -> troubles.over(ArchiveTrouble.LOST, ino));
+        over.forEach(ino -> troubles.clear(ArchiveTrouble.LOST, ino));
         reported.removeAll(over);
         return files.size() == result.first().size();
     }

@@ -43,7 +43,7 @@ public final class DirectoryStorage implements ObjectStorage {
         /**
          * Returns the sort key: the name, with a slash appended for a directory, as in the names of the objects in it.
          */
-        private String order() {
+        private String sortKey() {
             return path.getFileName() + (directory ? "/" : "");
         }
     }
@@ -147,7 +147,7 @@ public final class DirectoryStorage implements ObjectStorage {
 
     private static boolean visit(Path folder, String prefix, Visitor visitor) throws IOException {
         for (Found found : sorted(folder)) {
-            String name = prefix + found.order();
+            String name = prefix + found.sortKey();
             if (found.directory ? !visit(found.path, name, visitor) : !visitFile(found.path, name, visitor)) {
                 return false;
             }
@@ -171,7 +171,7 @@ public final class DirectoryStorage implements ObjectStorage {
         } catch (NoSuchFileException | NotDirectoryException e) {
             return List.of();
         }
-        all.sort(Comparator.comparing(Found::order));
+        all.sort(Comparator.comparing(Found::sortKey));
         return all;
     }
 

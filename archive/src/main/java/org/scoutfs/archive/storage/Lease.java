@@ -37,7 +37,7 @@ final class Lease implements ObjectStorage.Held {
     /** When the last successful write of the lock began. */
     private volatile long writtenNanos;
 
-    private volatile boolean over;
+    private volatile boolean expired;
 
     Lease(Leases leases, String name, LockText text, String tag, long writtenNanos, HostClock clock) {
         this.leases = leases;
@@ -62,19 +62,19 @@ final class Lease implements ObjectStorage.Held {
     /** Whether the lock is still held. Once this has returned false, it always does. */
     @Override
     public boolean isHeld() {
-        if (!over && clock.nanoTime() - writtenNanos >= Leases.LOST_NANOS) {
-            over = true;
+        if (!expired && clock.nanoTime() - writtenNanos >= Leases.LOST_NANOS) {
+            expired = true;
         }
-        return !over;
+        return !expired;
     }
 
     private void renew() {
         writing.lock();
         try {
-            if (isHeld() && !writeAgain()) {
-                over = true;
+            if (isHeld() && !tryRenew()) {
+                expired = true;
             }
-            if (!over) {
+            if (!expired) {
                 timer = schedule();
             }
         } finally {
@@ -88,7 +88,7 @@ final class Lease implements ObjectStorage.Held {
      * @return false if another process holds the lock now
      */
     @GuardedBy("writing")
-    private boolean writeAgain() {
+    private boolean tryRenew() {
         if (!retrying) {
             renewalNanos = clock.nanoTime();
         }
@@ -116,7 +116,7 @@ final class Lease implements ObjectStorage.Held {
         try {
             boolean _ = timer.cancel();
             if (isHeld()) {
-                over = true;
+                expired = true;
                 String _ = leases.rewrite(name, holder, LockText.FREE, tag);
             }
         } catch (IOException e) {

@@ -90,7 +90,7 @@ public final class Leases {
     }
 
     public boolean isLocked(String name) throws IOException {
-        Found found = inspect(name);
+        Found found = readLock(name);
         return found != null && !found.isFree() && found.seemsAlive();
     }
 
@@ -101,7 +101,7 @@ public final class Leases {
      */
     public ObjectStorage.@Nullable Held tryLock(String name) throws IOException {
         long asked = clock.nanoTime();
-        Found found = inspect(name);
+        Found found = readLock(name);
         if (found != null && !found.isFree() && !isOwnAndLost(name, found) && !isDead(name, found, asked)) {
             return null;
         }
@@ -109,7 +109,7 @@ public final class Leases {
         String before = found == null ? null : found.tag();
         long begin = clock.nanoTime();
         String tag = replace(name, mine, before);
-        if (tag == null || !isCertain(name, mine, before)) {
+        if (tag == null || !confirmAcquired(name, mine, before)) {
             return null;
         }
         Lease lease = new Lease(this, name, mine, tag, begin, clock);
@@ -132,19 +132,19 @@ public final class Leases {
             return askedNanos - last.nanos >= DEAD_NANOS;
         }
         sightings.put(name, new Sighting(found.tag(), clock.nanoTime()));
-        return last == null && !leases.containsKey(name) && !found.seemsAlive() && standsStill(name, found);
+        return last == null && !leases.containsKey(name) && !found.seemsAlive() && staysUnchanged(name, found);
     }
 
-    private @Nullable Found inspect(String name) throws IOException {
+    private @Nullable Found readLock(String name) throws IOException {
         TaggedObjects.Tagged object = objects.read(name);
         return object == null ? null : new Found(LockText.parse(object.bytes()), object.tag(), object.age());
     }
 
-    private boolean standsStill(String name, Found first) throws IOException {
+    private boolean staysUnchanged(String name, Found first) throws IOException {
         long begin = clock.nanoTime();
         while (clock.nanoTime() - begin < DEAD_NANOS) {
             sleep(POLL_NANOS);
-            Found now = inspect(name);
+            Found now = readLock(name);
             if (now == null || !now.tag().equals(first.tag())) {
                 return false;
             }
@@ -152,13 +152,13 @@ public final class Leases {
         return true;
     }
 
-    private boolean isCertain(String name, LockText mine, @Nullable String before) throws IOException {
+    private boolean confirmAcquired(String name, LockText mine, @Nullable String before) throws IOException {
         checksConditions = refusesStaleWrites(name, mine, before);
         if (checksConditions) {
             return true;
         }
         sleep(SETTLING_NANOS);
-        Found now = inspect(name);
+        Found now = readLock(name);
         return now != null && now.text.equals(mine);
     }
 
@@ -185,7 +185,7 @@ public final class Leases {
         if (checksConditions && objects.sendsConditions()) {
             return replace(name, text, before);
         }
-        Found now = inspect(name);
+        Found now = readLock(name);
         return now != null && now.text.holder().equals(holder) ? replace(name, text, now.tag()) : null;
     }
 
@@ -200,7 +200,7 @@ public final class Leases {
         if (tag != null) {
             return tag;
         }
-        Found now = inspect(name);
+        Found now = readLock(name);
         if (now != null && now.tag().equals(before)) {
             return objects.writeAfterWrongRefusal(name, text.bytes(), now.tag());
         }

@@ -75,14 +75,14 @@ final class LockFile implements ObjectStorage.Held {
     static boolean isLocked(Path file) throws IOException {
         Holder holder = Holder.of(file);
         synchronized (holder) {
-            return holder.has(file) || LockQuestion.isLocked(file);
+            return holder.has(file) || LockProbe.isLocked(file);
         }
     }
 
     private static @Nullable LockFile attempt(Path file) throws IOException {
         LockFile lock = new LockFile();
         try {
-            lock.held = lock.take(file);
+            lock.held = lock.acquire(file);
             return lock.held ? lock : null;
         } catch (OverlappingFileLockException e) {
             return null;
@@ -93,7 +93,7 @@ final class LockFile implements ObjectStorage.Held {
         }
     }
 
-    private boolean take(Path file) throws IOException {
+    private boolean acquire(Path file) throws IOException {
         Object before = Files.exists(file) ? identity(file) : null;
         FileChannel channel = open(file);
         if (channel.tryLock() != null) {

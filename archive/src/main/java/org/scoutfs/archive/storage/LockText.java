@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param process the holder's process; null if nobody holds the lock, or the process is not known
  */
 record LockText(String holder, long turn, @Nullable ProcessIdentity process) {
-    private static final String MARK = "scoutfs-lock 1";
+    private static final String FIRST_LINE = "scoutfs-lock 1";
     private static final String NONE = "none";
 
     static final LockText FREE = new LockText(NONE, 0, null);
@@ -32,7 +32,7 @@ record LockText(String holder, long turn, @Nullable ProcessIdentity process) {
     }
 
     byte[] bytes() {
-        String text = MARK + "\nholder " + holder + "\nturn " + turn + "\n"
+        String text = FIRST_LINE + "\nholder " + holder + "\nturn " + turn + "\n"
                 + (process == null ? "" : "process " + process.text() + "\n");
         return text.getBytes(StandardCharsets.US_ASCII);
     }

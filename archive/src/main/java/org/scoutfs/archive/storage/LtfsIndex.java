@@ -33,7 +33,7 @@ final class LtfsIndex {
      * Writes an index to tape unless the last one already includes the file. One index covers all files that got their
      * names before it.
      */
-    static void cover(Path file, long nowSeconds) throws IOException {
+    static void ensureIndexed(Path file, long nowSeconds) throws IOException {
         Path real = file.toRealPath();
         // In a tape library, each cartridge is a directory below the mount point.
         for (Path folder = real.getParent(); folder != null; folder = folder.getParent()) {

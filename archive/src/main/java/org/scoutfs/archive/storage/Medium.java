@@ -47,7 +47,7 @@ record Medium(String type, String source) {
         // The writer may have been killed between the rename and the sync of the folder.
         Durable.syncFolder(file.getParent());
         if (isLtfs()) {
-            LtfsIndex.cover(file, Host.system().clock().wallTime().seconds());
+            LtfsIndex.ensureIndexed(file, Host.system().clock().wallTime().seconds());
         }
         dropCache(file);
     }

@@ -157,7 +157,7 @@ public interface ObjectStorage extends AutoCloseable {
      * Returns a phrase that says why {@link #delete} frees no space in this storage, and what does; empty if it frees
      * space.
      */
-    default String keepsDeleted() throws IOException {
+    default String whyDeleteFreesNothing() throws IOException {
         return "";
     }
 
@@ -176,7 +176,7 @@ public interface ObjectStorage extends AutoCloseable {
     void delete(Collection<String> names) throws IOException;
 
     /** Returns the cold objects whose restore this process has ordered and is waiting for. */
-    default List<ColdObjectException> awaited() {
+    default List<ColdObjectException> pendingRestores() {
         return List.of();
     }
 

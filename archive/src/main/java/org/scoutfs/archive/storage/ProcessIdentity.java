@@ -23,13 +23,13 @@ record ProcessIdentity(String place, long pid, String start) {
     static @Nullable ProcessIdentity ofThis() {
         long pid = ProcessHandle.current().pid();
         try {
-            return new ProcessIdentity(placeOfThis(), pid, start(pid));
+            return new ProcessIdentity(bootAndNamespace(), pid, start(pid));
         } catch (IOException e) {
             return null;
         }
     }
 
-    private static String placeOfThis() throws IOException {
+    private static String bootAndNamespace() throws IOException {
         String boot =
                 Files.readString(PROCESSES.resolve("sys/kernel/random/boot_id")).strip();
         String namespace = Files.readSymbolicLink(PROCESSES.resolve("self/ns/pid"))
@@ -63,7 +63,7 @@ record ProcessIdentity(String place, long pid, String start) {
      */
     boolean isOfThisHost() {
         try {
-            return place.equals(placeOfThis());
+            return place.equals(bootAndNamespace());
         } catch (IOException e) {
             return false;
         }

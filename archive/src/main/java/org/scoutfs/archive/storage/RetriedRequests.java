@@ -30,7 +30,7 @@ public final class RetriedRequests {
     private final Classifier classifier;
     private final HostClock clock;
     private final HostRandom random;
-    private final int mostTries;
+    private final int maxTries;
     private final long limitNanos;
 
     /** Sends one request and reads its whole answer. */
@@ -68,12 +68,12 @@ public final class RetriedRequests {
         this.classifier = classifier;
         this.clock = clock;
         this.random = random;
-        this.mostTries = mostTries;
+        this.maxTries = mostTries;
         this.limitNanos = limitNanos;
     }
 
     /** Returns a sender that gives up sooner, which {@link Leases} needs. */
-    public RetriedRequests brief() {
+    public RetriedRequests withFewTries() {
         return new RetriedRequests(classifier, clock, random, FEW_TRIES, SHORT_LIMIT_NANOS);
     }
 
@@ -93,7 +93,7 @@ public final class RetriedRequests {
                 failure = classifier.classify(what, e);
             }
             long pause = pause(tries, failure.retryAfterSeconds());
-            if (!failure.passes() || tries >= mostTries || clock.nanoTime() + pause - begin > limitNanos) {
+            if (!failure.passes() || tries >= maxTries || clock.nanoTime() + pause - begin > limitNanos) {
                 throw failure.report();
             }
             try {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link Leases} needs from a remote storage: small objects with a tag that changes with their contents. Requests
- * go through {@link RetriedRequests#brief}, because a lease is renewed only 13 seconds before it expires.
+ * go through {@link RetriedRequests#withFewTries}, because a lease is renewed only 13 seconds before it expires.
  * Implementations are thread-safe.
  */
 public interface TaggedObjects {

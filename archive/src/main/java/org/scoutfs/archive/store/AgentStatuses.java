@@ -16,7 +16,7 @@ import org.scoutfs.libc.NameText;
  */
 public final class AgentStatuses {
     /** The name of the status line with the highest store version that the agent supports. Older agents omit it. */
-    public static final String KNOWS = "store_version";
+    public static final String STORE_VERSION_LINE = "store_version";
 
     /** The name of the status line that says whether the agent adds states to the catalog when it archives. */
     public static final String KEEPS_CATALOG = "keeps_catalog";
@@ -51,8 +51,8 @@ public final class AgentStatuses {
         }
 
         /** Whether the agent supports the given store version. Only meaningful for version 4 and later. */
-        public boolean knows(int version) {
-            String latest = values().getOrDefault(KNOWS, "");
+        public boolean supportsVersion(int version) {
+            String latest = values().getOrDefault(STORE_VERSION_LINE, "");
             return latest.matches("\\d{1,9}") && Integer.parseInt(latest) >= version;
         }
 

@@ -67,8 +67,8 @@ public final class ArchiveStore implements AutoCloseable {
     private final AgentStatuses statuses;
     private final DamageNotes damage;
     private final Reserve reserve;
-    private final Lock markLock = new ReentrantLock();
-    private volatile StoreHeader mark;
+    private final Lock headerLock = new ReentrantLock();
+    private volatile StoreHeader header;
 
     /** Opens the separate place for file contents that a store header names. */
     @FunctionalInterface
@@ -76,13 +76,13 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectStorage open(String name) throws IOException;
     }
 
-    private ArchiveStore(ObjectStorage places, StoreHeader mark, String process, Reserve reserve, StoreLinks links) {
+    private ArchiveStore(ObjectStorage places, StoreHeader header, String process, Reserve reserve, StoreLinks links) {
         this.links = links;
         this.storage = new CountedStorage(places, activity, links);
         this.directories = places instanceof SplitStorage split
                 ? split.directories()
                 : Stream.ofNullable(places.directory()).toList();
-        this.mark = mark;
+        this.header = header;
         this.process = process;
         this.moved = new MovedObjects(storage);
         this.uses = new RecentUses(storage, "uses/");
@@ -91,11 +91,11 @@ public final class ArchiveStore implements AutoCloseable {
         this.statuses = new AgentStatuses(storage, uses, List.of(reads, staged.times()));
         this.damage = new DamageNotes(storage);
         Path root = storage.directory();
-        this.kind = mark.version() == StoreHeader.TAPE ? kind(mark.version()) : null;
+        this.kind = header.version() == StoreHeader.TAPE ? kind(header.version()) : null;
         this.reserve = kind == null ? reserve : Reserve.NONE;
         if (kind != null) {
-            this.layout = kind.open(storage, mark.id());
-        } else if (mark.version() < StoreHeader.PACKED && root != null) {
+            this.layout = kind.open(storage, header.id());
+        } else if (header.version() < StoreHeader.PACKED && root != null) {
             this.layout = new FileLayout(
                     storage,
                     root,
@@ -109,7 +109,7 @@ public final class ArchiveStore implements AutoCloseable {
                     links);
         } else {
             this.layout = new PackedLayout(
-                    storage, mark.id(), this::unique, moved, this::raiseUnlessUnknownToAnAgent, reserve);
+                    storage, header.id(), this::uniqueSuffix, moved, this::raiseUnlessUnknownToAnAgent, reserve);
         }
     }
 
@@ -166,34 +166,34 @@ public final class ArchiveStore implements AutoCloseable {
             StoreLinks links,
             Function<ObjectStorage, Reserve> reserves)
             throws IOException {
-        StoreHeader mark = StoreHeader.read(storage);
-        ObjectStorage contents = mark.contents().isEmpty() ? storage : places.open(mark.contents());
-        ObjectStorage whole = mark.contents().isEmpty() ? storage : new SplitStorage(storage, contents);
-        return new ArchiveStore(whole, mark, Long.toHexString(process), reserves.apply(contents), links);
+        StoreHeader header = StoreHeader.read(storage);
+        ObjectStorage contents = header.contents().isEmpty() ? storage : places.open(header.contents());
+        ObjectStorage whole = header.contents().isEmpty() ? storage : new SplitStorage(storage, contents);
+        return new ArchiveStore(whole, header, Long.toHexString(process), reserves.apply(contents), links);
     }
 
     /** Opens a store for reading and writing its control data. Contents in a separate place cannot be reached. */
     public static ArchiveStore openControl(ObjectStorage storage, long process) throws IOException {
-        StoreHeader mark = StoreHeader.read(storage);
+        StoreHeader header = StoreHeader.read(storage);
         return new ArchiveStore(
                 storage,
-                mark,
+                header,
                 Long.toHexString(process),
-                mark.contents().isEmpty() ? Reserve.of(storage) : Reserve.NONE,
+                header.contents().isEmpty() ? Reserve.of(storage) : Reserve.NONE,
                 StoreLinks.serial());
     }
 
     public long id() {
-        return mark.id();
+        return header.id();
     }
 
     /** Returns the id of the volume that owns the store. */
     public long fsid() {
-        return mark.fsid();
+        return header.fsid();
     }
 
     public int version() {
-        return mark.version();
+        return header.version();
     }
 
     /** Returns the place of the store as the user names it, for messages. */
@@ -222,7 +222,7 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /** Returns the store's {@link LayoutKind} if that implements the interface {@code job}, otherwise {@code usual}. */
-    public <T> T way(Class<T> job, T usual) {
+    public <T> T implementationOf(Class<T> job, T usual) {
         return job.isInstance(kind) ? job.cast(kind) : usual;
     }
 
@@ -238,7 +238,7 @@ public final class ArchiveStore implements AutoCloseable {
      * Returns an id of the store's current history. It changes whenever an agent begins a new history, in which seqs
      * and inode numbers may mean other files.
      */
-    public String history() throws IOException {
+    public String historyId() throws IOException {
         StoreHistory history = StoreHistory.read(storage);
         return Long.toHexString(fsid()) + "."
                 + (history == null
@@ -248,7 +248,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** Whether small files are stored together in packs. */
     public boolean isPacked() {
-        return mark.packs();
+        return header.packs();
     }
 
     /**
@@ -258,12 +258,13 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public void checkPresent() throws IOException {
         StoreHeader now = StoreHeader.read(storage);
-        if (now.id() != mark.id() || now.fsid() != mark.fsid() && !now.readers().contains(mark.fsid())) {
+        if (now.id() != header.id()
+                || now.fsid() != header.fsid() && !now.readers().contains(header.fsid())) {
             throw new IOException(location() + " now holds a different store than the one that was opened");
         }
-        if (!mark.contents().isEmpty() && storage.info(mark.contentsMark()) == null) {
-            throw new IOException(mark.contents() + " does not have the contents of the store " + location()
-                    + ", or is not mounted there: it has no '" + mark.contentsMark() + "'");
+        if (!header.contents().isEmpty() && storage.info(header.contentsIdObject()) == null) {
+            throw new IOException(header.contents() + " does not have the contents of the store " + location()
+                    + ", or is not mounted there: it has no '" + header.contentsIdObject() + "'");
         }
     }
 
@@ -274,10 +275,10 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public void checkOwner() throws IOException {
         StoreHeader now = StoreHeader.read(storage);
-        if (now.id() != mark.id()) {
+        if (now.id() != header.id()) {
             throw new IOException(location() + " now holds a different store than the one that was opened");
         }
-        if (now.fsid() != mark.fsid()) {
+        if (now.fsid() != header.fsid()) {
             throw new StoreGivenAwayException(location(), now.fsid());
         }
     }
@@ -309,7 +310,7 @@ public final class ArchiveStore implements AutoCloseable {
         return "";
     }
 
-    private String unique() {
+    private String uniqueSuffix() {
         return process + "." + numbers.incrementAndGet();
     }
 
@@ -322,11 +323,11 @@ public final class ArchiveStore implements AutoCloseable {
      * Checks whether the store accepts contents, by writing and deleting a test object of the size of a small file. If
      * it does, the refusal of a larger object is no reason to stop archiving.
      */
-    public boolean takesObjects() {
+    public boolean acceptsSmallObject() {
         String probe = LargeName.PREFIX + "probe";
         try {
             checkPresent();
-            reserve.allow(PackWriter.FILE_BYTES);
+            reserve.requireRoom(PackWriter.FILE_BYTES);
             storage.put(probe, new byte[PackWriter.FILE_BYTES]);
             storage.delete(List.of(probe));
             return true;
@@ -345,7 +346,7 @@ public final class ArchiveStore implements AutoCloseable {
      * store does not accept even an empty object.
      */
     public OptionalLong clockSeconds() throws IOException {
-        String probe = "tmp/clock-" + unique();
+        String probe = "tmp/clock-" + uniqueSuffix();
         try {
             storage.put(probe, new byte[0]);
             ObjectStorage.Info written = storage.info(probe);
@@ -371,7 +372,8 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     private String packName(long nowSeconds) {
-        return String.format(Locale.ROOT, "%s%05x/%08x-%s", PackWriter.PREFIX, nowSeconds >>> 16, nowSeconds, unique());
+        return String.format(
+                Locale.ROOT, "%s%05x/%08x-%s", PackWriter.PREFIX, nowSeconds >>> 16, nowSeconds, uniqueSuffix());
     }
 
     /**
@@ -380,8 +382,8 @@ public final class ArchiveStore implements AutoCloseable {
      * @param source any sound copy of the same contents
      * @return false if the source has other contents, or if another sound object now has that name
      */
-    public boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
-        return !place.isInPack() && layout.rewrite(place, source);
+    public boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
+        return !location.isInPack() && layout.rewrite(location, source);
     }
 
     /**
@@ -399,11 +401,11 @@ public final class ArchiveStore implements AutoCloseable {
      * Returns whether the store now has at least that version.
      */
     boolean raiseUnlessUnknownToAnAgent(int version) throws IOException {
-        if (mark.version() >= version) {
+        if (header.version() >= version) {
             return true;
         }
         List<AgentStatuses.Status> earlier = statuses.list().stream()
-                .filter(status -> !status.knows(version))
+                .filter(status -> !status.supportsVersion(version))
                 .toList();
         // If the store's clock cannot be read, assume that each of these agents is still running.
         long now = earlier.isEmpty() ? 0 : clockSeconds().orElse(0);
@@ -419,22 +421,22 @@ public final class ArchiveStore implements AutoCloseable {
      * objects as damaged.
      */
     public void raiseVersion(int version) throws IOException {
-        assert version < StoreHeader.PACKED == mark.version() < StoreHeader.PACKED
-                : "version " + version + " of " + mark;
-        if (mark.version() < version) {
+        assert version < StoreHeader.PACKED == header.version() < StoreHeader.PACKED
+                : "version " + version + " of " + header;
+        if (header.version() < version) {
             // Another process may have raised the version even further.
-            change(now -> now.withVersion(Math.max(version, now.version())));
+            updateHeader(now -> now.withVersion(Math.max(version, now.version())));
         }
     }
 
-    private void change(UnaryOperator<StoreHeader> change) throws IOException {
-        markLock.lock();
+    private void updateHeader(UnaryOperator<StoreHeader> change) throws IOException {
+        headerLock.lock();
         try {
             StoreHeader next = change.apply(StoreHeader.read(storage));
             next.write(storage);
-            mark = next;
+            header = next;
         } finally {
-            markLock.unlock();
+            headerLock.unlock();
         }
     }
 
@@ -444,17 +446,17 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public void giveTo(long fsid) throws IOException {
         storage.delete(List.of(POSITION));
-        change(now -> now.withReader(now.fsid()).withOwner(fsid));
+        updateHeader(now -> now.withReader(now.fsid()).withOwner(fsid));
     }
 
     /** Allows another volume to stage files from this store. */
     public void lendTo(long fsid) throws IOException {
-        change(now -> now.withReader(fsid));
+        updateHeader(now -> now.withReader(fsid));
     }
 
     /** Whether the given volume may stage files from this store although it does not own it. */
-    public boolean isReadBy(long fsid) {
-        return mark.readers().contains(fsid);
+    public boolean allowsReader(long fsid) {
+        return header.readers().contains(fsid);
     }
 
     /**
@@ -463,38 +465,38 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws ObjectException if the object is missing, damaged, unreadable or cold. Later reads may also throw it.
      * @throws IOException if the store does not answer
      */
-    public StoredObject open(CopyLocation place) throws IOException {
-        return open(place, layout::open);
+    public StoredObject open(CopyLocation location) throws IOException {
+        return open(location, layout::open);
     }
 
     /**
      * Opens an object like {@link #open(CopyLocation)}, for a caller that only needs its checksums. Those of a large
      * object are read from the copy of its table, so the object itself is not read.
      */
-    public StoredObject openTable(CopyLocation place) throws IOException {
-        return open(place, layout::openTable);
+    public StoredObject openTable(CopyLocation location) throws IOException {
+        return open(location, layout::openTable);
     }
 
     /** Opens the bytes of an object. */
     @FunctionalInterface
     public interface Opener {
-        ObjectBytes open(CopyLocation place) throws IOException;
+        ObjectBytes open(CopyLocation location) throws IOException;
     }
 
     /** Opens an object like {@link #open(CopyLocation)}, but through a given method of the {@link #layout}. */
-    public StoredObject open(CopyLocation place, Opener opener) throws IOException {
+    public StoredObject open(CopyLocation location, Opener opener) throws IOException {
         ObjectBytes bytes;
         try {
-            bytes = opener.open(place);
+            bytes = opener.open(location);
         } catch (IOException e) {
-            throw classify(where(place), e);
+            throw classify(where(location), e);
         }
         try {
             // A tape drive reads blocks in sequence, so parts are not fetched in parallel.
             StoreLink link = layout.needsDrives() ? StoreLink.serial() : links.down();
-            return StoredObject.open(new CheckedBytes(bytes, this), place.name(), link);
+            return StoredObject.open(new CheckedBytes(bytes, this), location.name(), link);
         } catch (DamagedObjectException e) {
-            moved.forget();
+            moved.dropCache();
             throw e;
         }
     }
@@ -505,11 +507,11 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws DamagedObjectException if the object is missing, or its length is not the one that was written
      * @throws RewrittenObjectException if the object is cold and its checksum has changed
      */
-    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
+    public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
         try {
-            return layout.inspect(place);
+            return layout.inspect(location);
         } catch (IOException e) {
-            throw classify(where(place), e);
+            throw classify(where(location), e);
         }
     }
 
@@ -518,11 +520,11 @@ public final class ArchiveStore implements AutoCloseable {
      *
      * @throws ObjectException if the medium has failed, and must not hold the only copy of a file
      */
-    public void requireTrusted(CopyLocation place) throws IOException {
+    public void requireTrusted(CopyLocation location) throws IOException {
         try {
-            layout.requireTrusted(place);
+            layout.requireTrusted(location);
         } catch (IOException e) {
-            throw classify(where(place), e);
+            throw classify(where(location), e);
         }
     }
 
@@ -535,8 +537,8 @@ public final class ArchiveStore implements AutoCloseable {
         }
     }
 
-    private String where(CopyLocation place) {
-        return location() + "/" + place.object();
+    private String where(CopyLocation location) {
+        return location() + "/" + location.object();
     }
 
     /**

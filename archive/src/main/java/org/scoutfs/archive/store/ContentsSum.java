@@ -53,10 +53,10 @@ public final class ContentsSum {
     byte[] addAndDigest(MemorySegment part) {
         boolean first = bytes == 0;
         add(part);
-        return first ? soFar() : Digests.of(part);
+        return first ? currentDigest() : Digests.of(part);
     }
 
-    private byte[] soFar() {
+    private byte[] currentDigest() {
         try {
             return ((MessageDigest) digest.clone()).digest();
         } catch (CloneNotSupportedException e) {
@@ -65,6 +65,6 @@ public final class ContentsSum {
     }
 
     public String text() {
-        return Digests.hex(soFar());
+        return Digests.hex(currentDigest());
     }
 }

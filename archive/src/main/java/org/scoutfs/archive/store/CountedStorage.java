@@ -36,7 +36,7 @@ record CountedStorage(ObjectStorage storage, StoreActivity activity, StoreLinks 
         return new Upload() {
             @Override
             public void write(ByteBuffer bytes) throws IOException {
-                link.pace(bytes.remaining());
+                link.awaitRateLimit(bytes.remaining());
                 activity.run(() -> upload.write(bytes));
             }
 
@@ -70,7 +70,7 @@ record CountedStorage(ObjectStorage storage, StoreActivity activity, StoreLinks 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
         if (ObjectStorage.isContents(name)) {
-            links.down().pace(to.remaining());
+            links.down().awaitRateLimit(to.remaining());
         }
         activity.run(() -> storage.read(name, position, to));
     }
@@ -86,8 +86,8 @@ record CountedStorage(ObjectStorage storage, StoreActivity activity, StoreLinks 
     }
 
     @Override
-    public String keepsDeleted() throws IOException {
-        return activity.call(storage::keepsDeleted);
+    public String whyDeleteFreesNothing() throws IOException {
+        return activity.call(storage::whyDeleteFreesNothing);
     }
 
     @Override
@@ -114,8 +114,8 @@ record CountedStorage(ObjectStorage storage, StoreActivity activity, StoreLinks 
     }
 
     @Override
-    public List<ColdObjectException> awaited() {
-        return storage.awaited();
+    public List<ColdObjectException> pendingRestores() {
+        return storage.pendingRestores();
     }
 
     @Override

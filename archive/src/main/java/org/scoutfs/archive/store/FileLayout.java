@@ -103,32 +103,32 @@ final class FileLayout implements Layout {
     }
 
     @Override
-    public boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
-        try (ObjectWriter writer = write(FileVersion.of(place.name(), source))) {
-            return writer.addAll(source, () -> false) && writer.finishAs(place.name());
+    public boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
+        try (ObjectWriter writer = write(FileVersion.of(location.name(), source))) {
+            return writer.addAll(source, () -> false) && writer.finishAs(location.name());
         }
     }
 
     @Override
-    public ObjectBytes open(CopyLocation place) throws IOException {
-        Path path = path(place.name());
+    public ObjectBytes open(CopyLocation location) throws IOException {
+        Path path = path(location.name());
         try {
             return new Contents(
                     path, activity.call(() -> FileChannel.open(path, StandardOpenOption.READ)), activity, links.down());
         } catch (NoSuchFileException e) {
-            throw missing(place);
+            throw missing(location);
         }
     }
 
-    private DamagedObjectException missing(CopyLocation place) throws IOException {
-        return new GivenUpObjects(storage).whyMissing(place);
+    private DamagedObjectException missing(CopyLocation location) throws IOException {
+        return new GivenUpObjects(storage).whyMissing(location);
     }
 
     @Override
-    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
-        ObjectStorage.Info info = storage.info(object(place.name()));
+    public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
+        ObjectStorage.Info info = storage.info(object(location.name()));
         if (info == null) {
-            throw missing(place);
+            throw missing(location);
         }
         return info;
     }
@@ -192,7 +192,7 @@ final class FileLayout implements Layout {
         }
 
         private void writeFully(ByteBuffer bytes, long position) throws IOException {
-            links.up().pace(bytes.remaining());
+            links.up().awaitRateLimit(bytes.remaining());
             long at = position;
             while (bytes.hasRemaining()) {
                 long from = at;
@@ -236,7 +236,7 @@ final class FileLayout implements Layout {
 
         @Override
         public boolean read(ByteBuffer to, long position) throws IOException {
-            link.pace(to.remaining());
+            link.awaitRateLimit(to.remaining());
             long at = position;
             while (to.hasRemaining()) {
                 long from = at;

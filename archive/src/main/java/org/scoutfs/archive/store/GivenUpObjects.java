@@ -45,15 +45,15 @@ public final class GivenUpObjects {
      * Returns the exception that explains why a copy is missing. Call it when the copy's object is not in the storage,
      * and no list in {@code moved/} has a new location for it.
      */
-    public DamagedObjectException whyMissing(CopyLocation place) throws IOException {
-        CopyLocation.Part part = place.in();
-        String where = storage.location() + "/" + (part == null ? place.object() : part);
-        if (storage.info(note(place.object())) != null) {
+    public DamagedObjectException whyMissing(CopyLocation location) throws IOException {
+        CopyLocation.Part part = location.in();
+        String where = storage.location() + "/" + (part == null ? location.object() : part);
+        if (storage.info(note(location.object())) != null) {
             return new GivenUpObjectException(where);
         }
         return new MissingObjectException(
                 where,
-                place.isInPack()
+                location.isInPack()
                         ? ", and no list in moved/ has a new location for it ('scoutfs archive verify --all"
                                 + " --repair' searches the other packs for it)"
                         : "");

@@ -23,19 +23,19 @@ public interface Layout {
      * @param source a sound copy of the same contents
      * @return false if the object cannot be written again
      */
-    default boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
+    default boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
         return false;
     }
 
     /** Opens an object without reading it yet. May throw {@link DamagedObjectException} if the object is missing. */
-    ObjectBytes open(CopyLocation place) throws IOException;
+    ObjectBytes open(CopyLocation location) throws IOException;
 
     /**
      * Opens an object like {@link #open}, but takes its table from the separate copy if there is one. That copy is
      * never cold.
      */
-    default ObjectBytes openTable(CopyLocation place) throws IOException {
-        return open(place);
+    default ObjectBytes openTable(CopyLocation location) throws IOException {
+        return open(location);
     }
 
     /**
@@ -44,14 +44,14 @@ public interface Layout {
      * @throws DamagedObjectException if the object is missing, or its metadata shows that it is not what was written
      * @throws RewrittenObjectException if the object is cold and its checksum has changed
      */
-    ObjectStorage.Info inspect(CopyLocation place) throws IOException;
+    ObjectStorage.Info inspect(CopyLocation location) throws IOException;
 
     /**
      * Checks that the medium that holds a copy is reliable.
      *
      * @throws org.scoutfs.archive.storage.RejectedObjectException if the medium must not hold the only copy of a file
      */
-    default void requireTrusted(CopyLocation place) throws IOException {}
+    default void requireTrusted(CopyLocation location) throws IOException {}
 
     /** Whether the contents are on media that only the agent with the drives can read and write. */
     default boolean needsDrives() {
@@ -64,7 +64,7 @@ public interface Layout {
     }
 
     /** Returns how reliable the medium that holds a copy is, according to the store's current control data. */
-    default MediumState mediumState(CopyLocation place) throws IOException {
+    default MediumState mediumState(CopyLocation location) throws IOException {
         return MediumState.TRUSTED;
     }
 
@@ -79,15 +79,15 @@ public interface Layout {
      * Opens a copy like {@link #open}, but one that no file of the volume refers to any more, so that staging cannot
      * load it.
      */
-    default ObjectBytes openEarlier(CopyLocation place) throws IOException {
-        return open(place);
+    default ObjectBytes openEarlier(CopyLocation location) throws IOException {
+        return open(location);
     }
 
     /** Requests that a copy is loaded from its medium, so that {@link #openEarlier} can read it. */
-    default void loadEarlier(CopyLocation place) throws IOException {}
+    default void loadEarlier(CopyLocation location) throws IOException {}
 
     /** Drops cached data about the store, which another process may have changed. */
-    default void forget() {}
+    default void dropCaches() {}
 
     /**
      * Returns the latest copy with the given inode number and data version, whatever its contents; null if there is

@@ -59,28 +59,28 @@ public final class MovedObjects {
     /**
      * Writes the list of moves for a pack.
      *
-     * @param places the new locations, by the old offsets in the pack
+     * @param locations the new locations, by the old offsets in the pack
      */
-    public void write(String pack, SortedMap<Long, CopyLocation.Part> places) throws IOException {
+    public void write(String pack, SortedMap<Long, CopyLocation.Part> locations) throws IOException {
         StringBuilder text = new StringBuilder();
-        places.forEach(
+        locations.forEach(
                 (offset, to) -> text.append(offset).append(' ').append(to).append('\n'));
         storage.put(PREFIX + pack, text.toString().getBytes(US_ASCII));
-        forget();
+        dropCache();
     }
 
     /** Drops the cached list. Call it when a copy was not found, because another process may repair the list. */
-    void forget() {
+    void dropCache() {
         last = Map.entry("", Map.of());
     }
 
     /** Adds lines to the list of a pack that is gone, or replaces them. Returns whether the list has changed. */
-    public boolean amend(String pack, SortedMap<Long, CopyLocation.Part> places) throws IOException {
+    public boolean amend(String pack, SortedMap<Long, CopyLocation.Part> locations) throws IOException {
         SortedMap<Long, CopyLocation.Part> all = read(pack);
-        if (all.entrySet().containsAll(places.entrySet())) {
+        if (all.entrySet().containsAll(locations.entrySet())) {
             return false;
         }
-        all.putAll(places);
+        all.putAll(locations);
         write(pack, all);
         return true;
     }
@@ -96,20 +96,20 @@ public final class MovedObjects {
 
     /** Returns the new locations of a pack's copies, by their old offsets; empty if nothing has moved. */
     public SortedMap<Long, CopyLocation.Part> read(String pack) throws IOException {
-        SortedMap<Long, CopyLocation.Part> places = new TreeMap<>();
+        SortedMap<Long, CopyLocation.Part> locations = new TreeMap<>();
         try {
             for (String line :
                     new String(storage.get(PREFIX + pack), US_ASCII).lines().toList()) {
                 Matcher words = LINE.matcher(line);
                 CopyLocation.Part to = words.matches() ? CopyLocation.Part.parse(words.group(2)) : null;
                 if (to != null) {
-                    places.put(Long.parseLong(words.group(1)), to);
+                    locations.put(Long.parseLong(words.group(1)), to);
                 }
             }
         } catch (NoSuchFileException e) {
             // Without a list, nothing has moved.
         }
-        return places;
+        return locations;
     }
 
     /**
@@ -118,10 +118,11 @@ public final class MovedObjects {
      *
      * @return the copies that were not found, each with the last location that was tried
      */
-    public List<Located> follow(Collection<CopyLocation> places, Attempt attempt) throws IOException {
+    public List<Located> follow(Collection<CopyLocation> locations, Attempt attempt) throws IOException {
         List<Located> lost = new ArrayList<>();
-        List<Located> sought =
-                places.stream().map(place -> new Located(place, place)).toList();
+        List<Located> sought = locations.stream()
+                .map(location -> new Located(location, location))
+                .toList();
         for (int hops = 0; !sought.isEmpty(); hops++) {
             List<Located> movedOn = new ArrayList<>();
             for (List<Located> together : byObject(sought)) {
@@ -141,7 +142,7 @@ public final class MovedObjects {
             sought = movedOn;
         }
         if (!lost.isEmpty()) {
-            forget();
+            dropCache();
         }
         return lost;
     }

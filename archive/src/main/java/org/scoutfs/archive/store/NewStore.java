@@ -19,13 +19,13 @@ import org.scoutfs.libc.NameText;
  */
 public record NewStore(long id, long fsid, boolean packs) {
     /** The name of the header, the object that makes a place a store. It is written last. */
-    public static final String MARK = StoreHeader.NAME;
+    public static final String HEADER = StoreHeader.NAME;
 
     /** Creates a store that has contents and control data in one place. Creates its directory if that is missing. */
     public void create(ObjectStorage storage) throws IOException {
         requireEmpty(storage);
         prepare(storage);
-        mark("").write(storage);
+        header("").write(storage);
     }
 
     /** Writes the settings of a new tape store's drives into its control data. */
@@ -57,12 +57,12 @@ public record NewStore(long id, long fsid, boolean packs) {
         requireEmpty(contents);
         prepare(control);
         prepare(contents);
-        StoreHeader mark = mark(contents.location());
-        contents.put(mark.contentsMark(), new byte[0]);
-        mark.write(control);
+        StoreHeader header = header(contents.location());
+        contents.put(header.contentsIdObject(), new byte[0]);
+        header.write(control);
     }
 
-    private StoreHeader mark(String contents) {
+    private StoreHeader header(String contents) {
         return new StoreHeader(StoreHeader.CURRENT, id, fsid, List.of(), packs, contents);
     }
 
@@ -71,9 +71,9 @@ public record NewStore(long id, long fsid, boolean packs) {
      *
      * @throws IOException if it is not
      */
-    public static void requireTapeMark(byte[] text, long id, String where) throws IOException {
-        StoreHeader mark = StoreHeader.parse(PastedText.strip(PastedText.decode(text)), where);
-        if (mark.version() != StoreHeader.TAPE || mark.id() != id) {
+    public static void requireTapeHeader(byte[] text, long id, String where) throws IOException {
+        StoreHeader header = StoreHeader.parse(PastedText.strip(PastedText.decode(text)), where);
+        if (header.version() != StoreHeader.TAPE || header.id() != id) {
             throw new IOException(where + " is the header of another store");
         }
     }

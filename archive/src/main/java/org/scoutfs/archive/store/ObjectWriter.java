@@ -49,14 +49,14 @@ public final class ObjectWriter implements AutoCloseable {
      * Adds the next part of the file. Each part but the last has {@link ArchiveStore#PART_BYTES} bytes. A part of zeros
      * is added as a hole.
      */
-    public void part(MemorySegment part) throws IOException {
+    public void addPart(MemorySegment part) throws IOException {
         long bytes = part.byteSize();
         if (ended || bytes == 0 || bytes > ArchiveStore.PART_BYTES) {
             throw new IllegalArgumentException("a part of " + bytes + " bytes");
         }
         boolean zero = Digests.isZero(part);
         if (zero && (form != Form.FULL || bytes == ArchiveStore.PART_BYTES)) {
-            hole(bytes);
+            addHole(bytes);
             return;
         }
         if (form != Form.FULL) {
@@ -86,7 +86,7 @@ public final class ObjectWriter implements AutoCloseable {
 
     private void write(ByteBuffer bytes) throws IOException {
         int count = bytes.remaining();
-        reserve.allow(count);
+        reserve.requireRoom(count);
         target.write(bytes, written);
         written += count;
     }
@@ -106,10 +106,10 @@ public final class ObjectWriter implements AutoCloseable {
                 }
                 long next = Math.min(source.nextStored(part), sum == null ? Long.MAX_VALUE : part + HOLE_STEP_PARTS);
                 if (next > part) {
-                    hole((next == source.endPart() ? source.size() : next * ArchiveStore.PART_BYTES) - size);
+                    addHole((next == source.endPart() ? source.size() : next * ArchiveStore.PART_BYTES) - size);
                     part = next;
                 } else {
-                    part(source.readPart(part++, buffer));
+                    addPart(source.readPart(part++, buffer));
                 }
             }
             return true;
@@ -117,7 +117,7 @@ public final class ObjectWriter implements AutoCloseable {
     }
 
     /** Adds a hole. It must consist of whole parts, or reach to the end of the file. */
-    public void hole(long bytes) throws IOException {
+    public void addHole(long bytes) throws IOException {
         if (ended || bytes <= 0) {
             throw new IllegalArgumentException("a hole of " + bytes + " bytes");
         }

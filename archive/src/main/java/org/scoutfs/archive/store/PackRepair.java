@@ -29,12 +29,12 @@ final class PackRepair {
         this.store = store;
         this.storage = store.storage();
         this.pack = sound.keySet().iterator().next().object();
-        sound.forEach((place, copy) -> {
-            CopyLocation.Part part = Objects.requireNonNull(place.in());
+        sound.forEach((location, copy) -> {
+            CopyLocation.Part part = Objects.requireNonNull(location.in());
             if (!part.object().equals(pack)
-                    || !copy.name().equals(place.name())
+                    || !copy.name().equals(location.name())
                     || copy.bytes().length != part.bytes()) {
-                throw new IllegalArgumentException(copy.name() + " does not belong at " + place + " of " + pack);
+                throw new IllegalArgumentException(copy.name() + " does not belong at " + location + " of " + pack);
             }
             copies.put(part.offset(), copy);
         });

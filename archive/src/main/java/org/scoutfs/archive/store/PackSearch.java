@@ -32,9 +32,9 @@ final class PackSearch {
         List<ObjectStorage.Info> packs = new ArrayList<>();
         storage.forEach(PackWriter.PREFIX, packs::add);
         for (ObjectStorage.Info pack : packs.reversed()) {
-            for (CopyLocation place : index(pack)) {
-                if (place.name().ino() == ino && place.name().version() == version) {
-                    return place;
+            for (CopyLocation location : index(pack)) {
+                if (location.name().ino() == ino && location.name().version() == version) {
+                    return location;
                 }
             }
         }

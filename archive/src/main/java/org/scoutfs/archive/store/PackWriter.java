@@ -87,12 +87,13 @@ public final class PackWriter implements AutoCloseable {
      * @return the location that the object has once the pack is finished
      */
     public CopyLocation add(Encoded object) throws IOException {
-        reserve.allow(object.bytes.length);
+        reserve.requireRoom(object.bytes.length);
         upload.write(ByteBuffer.wrap(object.bytes));
-        CopyLocation place = new CopyLocation(object.name, new CopyLocation.Part(name, written, object.bytes.length));
+        CopyLocation location =
+                new CopyLocation(object.name, new CopyLocation.Part(name, written, object.bytes.length));
         written += object.bytes.length;
-        objects.add(place);
-        return place;
+        objects.add(location);
+        return location;
     }
 
     public boolean isFull() {

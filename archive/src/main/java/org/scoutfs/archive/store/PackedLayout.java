@@ -104,15 +104,15 @@ final class PackedLayout implements Layout {
     }
 
     @Override
-    public boolean rewrite(CopyLocation place, StoredObject source) throws IOException {
-        CopyLocation.Part part = part(place);
-        if (hasOtherContents(place)) {
+    public boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
+        CopyLocation.Part part = part(location);
+        if (hasOtherContents(location)) {
             return false;
         }
         boolean full = part.bytes() - source.size() == source.endPart() * Form.FULL.entryBytes + ObjectFooter.BYTES;
         Form form = part.object().endsWith(BLOCKS_SUFFIX) ? Form.BLOCKS : full ? Form.FULL : Form.SPARSE;
-        try (ObjectWriter writer = write(FileVersion.of(place.name(), source), form, part.object(), part.bytes())) {
-            return writer.addAll(source, () -> false) && writer.finishAs(place.name());
+        try (ObjectWriter writer = write(FileVersion.of(location.name(), source), form, part.object(), part.bytes())) {
+            return writer.addAll(source, () -> false) && writer.finishAs(location.name());
         }
     }
 
@@ -120,15 +120,15 @@ final class PackedLayout implements Layout {
      * Whether a sound object with other contents now has the name in this location. This can happen after an object was
      * lost, and a file may need the new object.
      */
-    private boolean hasOtherContents(CopyLocation place) throws IOException {
-        ObjectStorage.Info there = storage.info(place.object());
+    private boolean hasOtherContents(CopyLocation location) throws IOException {
+        ObjectStorage.Info there = storage.info(location.object());
         if (there == null) {
             return false;
         }
         try {
             CopyLocation other =
-                    identify(there, place.name().ino(), place.name().version());
-            if (other.equals(place)) {
+                    identify(there, location.name().ino(), location.name().version());
+            if (other.equals(location)) {
                 return false;
             }
             try (StoredObject object = StoredObject.open(open(other), other.name(), StoreLink.serial())) {
@@ -150,35 +150,35 @@ final class PackedLayout implements Layout {
                 StoredObject.name(open(new CopyLocation(new ObjectName(ino, version, ""), part)), ino, version), part);
     }
 
-    private CopyLocation.Part part(CopyLocation place) throws DamagedObjectException {
-        CopyLocation.Part part = place.in();
+    private CopyLocation.Part part(CopyLocation location) throws DamagedObjectException {
+        CopyLocation.Part part = location.in();
         if (part == null) {
             throw new DamagedObjectException(
-                    "the record of object " + place.name() + " does not say where it is in " + storage.location());
+                    "the record of object " + location.name() + " does not say where it is in " + storage.location());
         }
         return part;
     }
 
     @Override
-    public ObjectBytes open(CopyLocation place) throws IOException {
-        return new Contents(place);
+    public ObjectBytes open(CopyLocation location) throws IOException {
+        return new Contents(location);
     }
 
     @Override
-    public ObjectBytes openTable(CopyLocation place) throws IOException {
-        CopyLocation.Part part = part(place);
-        Contents contents = new Contents(place);
+    public ObjectBytes openTable(CopyLocation location) throws IOException {
+        CopyLocation.Part part = part(location);
+        Contents contents = new Contents(location);
         TableCopy copy = part.isInPack() ? null : TableCopy.read(storage, part.object());
-        if (copy != null && copy.isTableOf(place.name())) {
+        if (copy != null && copy.isTableOf(location.name())) {
             contents.keepEnd(ByteBuffer.wrap(copy.table()));
         }
         return contents;
     }
 
     @Override
-    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
+    public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
         List<ObjectStorage.Info> found = new ArrayList<>();
-        CopyLocation.Part part = part(follow(place, now -> {
+        CopyLocation.Part part = part(follow(location, now -> {
             ObjectStorage.Info info = storage.info(now.object());
             return info != null && found.add(info);
         }));
@@ -206,9 +206,9 @@ final class PackedLayout implements Layout {
     }
 
     /** Runs an attempt on a copy, following its moves to other packs. Returns the location at which it succeeded. */
-    private CopyLocation follow(CopyLocation place, Attempt attempt) throws IOException {
-        CopyLocation[] last = {place};
-        List<MovedObjects.Located> lost = moved.follow(List.of(place), together -> {
+    private CopyLocation follow(CopyLocation location, Attempt attempt) throws IOException {
+        CopyLocation[] last = {location};
+        List<MovedObjects.Located> lost = moved.follow(List.of(location), together -> {
             last[0] = together.getFirst().now();
             return attempt.succeeds(part(last[0]));
         });
@@ -278,9 +278,9 @@ final class PackedLayout implements Layout {
         private ByteBuffer end = ByteBuffer.allocate(0);
         private long endAt = Long.MAX_VALUE;
 
-        Contents(CopyLocation place) throws DamagedObjectException {
-            this.name = place.name();
-            this.part = part(place);
+        Contents(CopyLocation location) throws DamagedObjectException {
+            this.name = location.name();
+            this.part = part(location);
         }
 
         void keepEnd(ByteBuffer bytes) {

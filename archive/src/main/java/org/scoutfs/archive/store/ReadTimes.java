@@ -45,7 +45,7 @@ public final class ReadTimes {
     }
 
     private record Entry(String digest, Times times) {
-        Entry then(Entry later) {
+        Entry mergedWith(Entry later) {
             return !digest.equals(later.digest)
                     ? later
                     : new Entry(
@@ -60,23 +60,23 @@ public final class ReadTimes {
         this.storage = storage;
     }
 
-    private static String list(CopyLocation place) {
-        String object = place.object();
+    private static String listName(CopyLocation location) {
+        String object = location.object();
         return PREFIX
                 + (object.startsWith(PackWriter.PREFIX)
                         ? object
                         : object.substring(0, Math.max(0, object.lastIndexOf('/'))));
     }
 
-    private static String digest(CopyLocation place) {
-        return place.name().digest().substring(0, DIGEST_DIGITS);
+    private static String digest(CopyLocation location) {
+        return location.name().digest().substring(0, DIGEST_DIGITS);
     }
 
     /** Notes the times of a copy. They stay in memory until {@link #write} is called. */
-    public void add(CopyLocation place, Times times) {
+    public void add(CopyLocation location, Times times) {
         unwritten
-                .computeIfAbsent(list(place), _ -> new TreeMap<>())
-                .merge(place.name().ino(), new Entry(digest(place), times), Entry::then);
+                .computeIfAbsent(listName(location), _ -> new TreeMap<>())
+                .merge(location.name().ino(), new Entry(digest(location), times), Entry::mergedWith);
         unwrittenCopies++;
     }
 
@@ -89,7 +89,7 @@ public final class ReadTimes {
         try {
             for (Map.Entry<String, Map<Long, Entry>> list : unwritten.entrySet()) {
                 Map<Long, Entry> all = read(list.getKey());
-                list.getValue().forEach((ino, entry) -> all.merge(ino, entry, Entry::then));
+                list.getValue().forEach((ino, entry) -> all.merge(ino, entry, Entry::mergedWith));
                 StringBuilder text = new StringBuilder();
                 all.forEach((ino, entry) -> text.append(Long.toUnsignedString(ino) + " " + entry.digest + " "
                         + entry.times.readSeconds + " " + entry.times.comparedSeconds + "\n"));
@@ -105,16 +105,16 @@ public final class ReadTimes {
     /**
      * Returns the times of a copy that are saved in the store. Times that were added but not yet written do not count.
      */
-    public Times of(CopyLocation place) throws IOException {
-        String name = list(place);
+    public Times of(CopyLocation location) throws IOException {
+        String name = listName(location);
         Map<Long, Entry> list = cached.get(name);
         list = list == null ? read(name) : list;
         cached.putLast(name, list);
         if (cached.size() > MAX_CACHED_LISTS) {
             cached.pollFirstEntry();
         }
-        Entry entry = list.get(place.name().ino());
-        return entry != null && entry.digest.equals(digest(place)) ? entry.times : Times.NEVER;
+        Entry entry = list.get(location.name().ino());
+        return entry != null && entry.digest.equals(digest(location)) ? entry.times : Times.NEVER;
     }
 
     /** Reads one list from the store, skipping damaged lines. */

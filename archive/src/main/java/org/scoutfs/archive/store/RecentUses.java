@@ -15,11 +15,11 @@ import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
  * Remembers when files were staged or read by programs, so that they are not released soon. Each agent keeps its latest
- * {@link #MOST} entries and shares them through the store, in {@code uses/AGENT} and {@code reads/AGENT}. Each line has
- * an inode number and a Unix time. Thread-safe.
+ * {@link #MAX_ENTRIES} entries and shares them through the store, in {@code uses/AGENT} and {@code reads/AGENT}. Each
+ * line has an inode number and a Unix time. Thread-safe.
  */
 public final class RecentUses {
-    static final int MOST = 100_000;
+    static final int MAX_ENTRIES = 100_000;
 
     /** The name under which commands, as opposed to agents, save their list. */
     private static final String COMMANDS = "commands";
@@ -39,7 +39,7 @@ public final class RecentUses {
     private volatile Map<Long, Long> others = Map.of();
 
     RecentUses(ObjectStorage storage, String folder) {
-        this(storage, folder, MOST);
+        this(storage, folder, MAX_ENTRIES);
     }
 
     RecentUses(ObjectStorage storage, String folder, int maxEntries) {
@@ -70,7 +70,7 @@ public final class RecentUses {
      * Merges this process's entries into the list that all commands share. A command that has staged files calls it
      * before it ends.
      */
-    public void saveOfCommand() throws IOException {
+    public void saveForCommand() throws IOException {
         if (isChanged()) {
             merge(List.of(COMMANDS));
             save(COMMANDS);

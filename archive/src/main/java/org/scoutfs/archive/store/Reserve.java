@@ -88,7 +88,7 @@ final class Reserve {
      *
      * @throws IOException if they would use part of the reserve
      */
-    void allow(long bytes) throws IOException {
+    void requireRoom(long bytes) throws IOException {
         // A small object takes a whole block.
         long needed = Math.max(bytes, DataBlocks.BLOCK_BYTES);
         if (uncheckedBytes.addAndGet(-needed) >= 0) {

@@ -22,9 +22,9 @@ import org.scoutfs.archive.storage.ObjectStorage;
  * case and leaves out any object that it cannot read. The caller opens those with {@link ArchiveStore#open}, which
  * reports what is wrong.
  *
- * @param places the locations of the objects, in the order of their offsets
+ * @param locations the locations of the objects, in the order of their offsets
  */
-public record SmallObjects(List<CopyLocation> places) {
+public record SmallObjects(List<CopyLocation> locations) {
     /** The most bytes that one request reads, including the gaps between objects. */
     public static final int MAX_BYTES = 8 << 20;
 
@@ -37,14 +37,14 @@ public record SmallObjects(List<CopyLocation> places) {
 
     /** The contents of a file, verified against their checksum. */
     @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
-    public record Contents(CopyLocation place, byte[] bytes) {}
+    public record Contents(CopyLocation location, byte[] bytes) {}
 
     /** Divides the locations that are in packs into groups, sorted by pack and offset. Other locations are left out. */
-    public static List<SmallObjects> group(Collection<CopyLocation> places) {
-        List<CopyLocation> packed = places.stream()
+    public static List<SmallObjects> group(Collection<CopyLocation> locations) {
+        List<CopyLocation> packed = locations.stream()
                 .filter(SmallObjects::isGrouped)
                 .sorted(Comparator.comparing(CopyLocation::object)
-                        .thenComparingLong(place -> part(place).offset()))
+                        .thenComparingLong(location -> part(location).offset()))
                 .toList();
         List<SmallObjects> groups = new ArrayList<>();
         int first = 0;
@@ -58,11 +58,11 @@ public record SmallObjects(List<CopyLocation> places) {
     }
 
     /** Whether {@link #group} includes this location: a small object in a pack. */
-    public static boolean isGrouped(CopyLocation place) {
-        return place.in() != null
-                && part(place).isInPack()
-                && part(place).bytes() > TABLE_BYTES
-                && part(place).bytes() <= PackWriter.FILE_BYTES + TABLE_BYTES;
+    public static boolean isGrouped(CopyLocation location) {
+        return location.in() != null
+                && part(location).isInPack()
+                && part(location).bytes() > TABLE_BYTES
+                && part(location).bytes() <= PackWriter.FILE_BYTES + TABLE_BYTES;
     }
 
     private static boolean joins(CopyLocation first, CopyLocation last, CopyLocation next) {
@@ -73,17 +73,17 @@ public record SmallObjects(List<CopyLocation> places) {
                 && end(next) - part(first).offset() <= MAX_BYTES;
     }
 
-    private static CopyLocation.Part part(CopyLocation place) {
-        return Objects.requireNonNull(place.in());
+    private static CopyLocation.Part part(CopyLocation location) {
+        return Objects.requireNonNull(location.in());
     }
 
-    private static long end(CopyLocation place) {
-        return part(place).offset() + part(place).bytes();
+    private static long end(CopyLocation location) {
+        return part(location).offset() + part(location).bytes();
     }
 
     /** Returns how many bytes the request for this group reads, including the gaps. */
     public long bytes() {
-        return end(places.getLast()) - part(places.getFirst()).offset();
+        return end(locations.getLast()) - part(locations.getFirst()).offset();
     }
 
     /**
@@ -120,7 +120,7 @@ public record SmallObjects(List<CopyLocation> places) {
 
     private List<Contents> readMoved(ArchiveStore store) throws IOException {
         List<Contents> sound = new ArrayList<>();
-        List<MovedObjects.Located> _ = store.moved().follow(places, together -> {
+        List<MovedObjects.Located> _ = store.moved().follow(locations, together -> {
             Map<CopyLocation, CopyLocation> named = new HashMap<>();
             together.forEach(one -> named.put(one.now(), one.named()));
             Map<CopyLocation, PackWriter.Encoded> read;
@@ -134,8 +134,8 @@ public record SmallObjects(List<CopyLocation> places) {
                     Arrays.copyOf(copy.bytes(), copy.bytes().length - TABLE_BYTES))));
             return true;
         });
-        if (sound.size() < places.size()) {
-            store.moved().forget();
+        if (sound.size() < locations.size()) {
+            store.moved().dropCache();
         }
         return sound;
     }
@@ -145,15 +145,15 @@ public record SmallObjects(List<CopyLocation> places) {
      *
      * @throws DamagedObjectException if an object does not match its name
      */
-    public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<CopyLocation> places)
+    public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<CopyLocation> locations)
             throws IOException {
-        Map<CopyLocation, PackWriter.Encoded> sound = readSound(storage, places);
+        Map<CopyLocation, PackWriter.Encoded> sound = readSound(storage, locations);
         List<PackWriter.Encoded> all = new ArrayList<>();
-        for (CopyLocation place : places) {
-            PackWriter.Encoded copy = sound.get(place);
+        for (CopyLocation location : locations) {
+            PackWriter.Encoded copy = sound.get(location);
             if (copy == null) {
                 throw new DamagedObjectException(
-                        "object " + storage.location() + "/" + place.in() + " is not what was archived");
+                        "object " + storage.location() + "/" + location.in() + " is not what was archived");
             }
             all.add(copy);
         }
@@ -161,20 +161,20 @@ public record SmallObjects(List<CopyLocation> places) {
     }
 
     private static Map<CopyLocation, PackWriter.Encoded> readSound(
-            ObjectStorage storage, Collection<CopyLocation> places) throws IOException {
+            ObjectStorage storage, Collection<CopyLocation> locations) throws IOException {
         Map<CopyLocation, PackWriter.Encoded> sound = new LinkedHashMap<>();
-        for (SmallObjects group : group(places)) {
-            long start = part(group.places.getFirst()).offset();
-            byte[] all = new byte[(int) (end(group.places.getLast()) - start)];
-            storage.read(group.places.getFirst().object(), start, ByteBuffer.wrap(all));
-            for (CopyLocation place : group.places) {
-                int from = (int) (part(place).offset() - start);
-                int to = (int) (end(place) - start);
+        for (SmallObjects group : group(locations)) {
+            long start = part(group.locations.getFirst()).offset();
+            byte[] all = new byte[(int) (end(group.locations.getLast()) - start)];
+            storage.read(group.locations.getFirst().object(), start, ByteBuffer.wrap(all));
+            for (CopyLocation location : group.locations) {
+                int from = (int) (part(location).offset() - start);
+                int to = (int) (end(location) - start);
                 PackWriter.Encoded expected = PackWriter.encode(
-                        place.name(), MemorySegment.ofArray(all).asSlice(from, to - from - TABLE_BYTES));
-                if (expected.name().equals(place.name())
+                        location.name(), MemorySegment.ofArray(all).asSlice(from, to - from - TABLE_BYTES));
+                if (expected.name().equals(location.name())
                         && Arrays.equals(expected.bytes(), 0, to - from, all, from, to)) {
-                    sound.put(place, expected);
+                    sound.put(location, expected);
                 }
             }
         }

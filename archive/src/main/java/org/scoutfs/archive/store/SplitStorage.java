@@ -83,8 +83,8 @@ final class SplitStorage implements ObjectStorage {
     }
 
     @Override
-    public String keepsDeleted() throws IOException {
-        return contents.keepsDeleted();
+    public String whyDeleteFreesNothing() throws IOException {
+        return contents.whyDeleteFreesNothing();
     }
 
     @Override
@@ -109,8 +109,8 @@ final class SplitStorage implements ObjectStorage {
     }
 
     @Override
-    public List<ColdObjectException> awaited() {
-        return contents.awaited();
+    public List<ColdObjectException> pendingRestores() {
+        return contents.pendingRestores();
     }
 
     @Override

@@ -37,9 +37,9 @@ public final class StagedParts {
         return times;
     }
 
-    public void add(CopyLocation place, long part, long nowSeconds) {
-        if (remote && place.in() != null) {
-            times.add(key(place, part), nowSeconds);
+    public void add(CopyLocation location, long part, long nowSeconds) {
+        if (remote && location.in() != null) {
+            times.add(key(location, part), nowSeconds);
         }
     }
 
@@ -56,8 +56,8 @@ public final class StagedParts {
      *
      * @param object the storage object that now holds the copy
      */
-    public boolean isFresh(CopyLocation place, long part, ObjectStorage.Info object, long nowSeconds) {
-        long seconds = remote && place.in() != null ? times.last(key(place, part)) : 0;
+    public boolean isFresh(CopyLocation location, long part, ObjectStorage.Info object, long nowSeconds) {
+        long seconds = remote && location.in() != null ? times.last(key(location, part)) : 0;
         return seconds > object.modifiedSeconds() && seconds <= nowSeconds && nowSeconds - seconds < TRUST_SECONDS;
     }
 
@@ -65,9 +65,9 @@ public final class StagedParts {
      * Returns the hash under which a part is remembered. It includes the digest, which covers the inode number, data
      * version and contents, and is as good as random.
      */
-    private static long key(CopyLocation place, long part) {
-        CopyLocation.Part in = Objects.requireNonNull(place.in());
+    private static long key(CopyLocation location, long part) {
+        CopyLocation.Part in = Objects.requireNonNull(location.in());
         long where = (in.object().hashCode() * MIXER + in.offset()) * MIXER + part;
-        return (HexFormat.fromHexDigitsToLong(place.name().digest(), 0, 16) ^ where) & Long.MAX_VALUE;
+        return (HexFormat.fromHexDigitsToLong(location.name().digest(), 0, 16) ^ where) & Long.MAX_VALUE;
     }
 }

@@ -85,7 +85,7 @@ public final class Storages {
     }
 
     /** Returns a place as messages and labels show it. A directory has no trailing slash. */
-    public static String shown(String store) {
+    public static String displayName(String store) {
         return isRemote(store) ? store : NameText.of(NameText.path(store));
     }
 

@@ -103,7 +103,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
      * Returns the name of an empty object among the contents. Its presence identifies their place without reading
      * anything.
      */
-    String contentsMark() {
+    String contentsIdObject() {
         return LargeName.PREFIX + "store-" + HexFormat.of().toHexDigits(id);
     }
 

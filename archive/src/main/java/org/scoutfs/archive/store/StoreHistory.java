@@ -63,7 +63,7 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
      * Whether two states of the catalog belong to the same history. Only then does an inode number mean the same file
      * in both.
      */
-    public boolean isSame(int state, int other) {
+    public boolean inSameHistory(int state, int other) {
         return begins.stream().allMatch(begin -> state < begin == other < begin);
     }
 

@@ -35,7 +35,7 @@ public record StorePosition(
     }
 
     /** Returns how many files before this position are not archived. */
-    public long left() {
+    public long unarchivedFiles() {
         return again.size() + (skipped == null ? 0 : skipped.files);
     }
 

@@ -191,7 +191,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
     }
 
     /** Whether a part is being fetched ahead, or has already been fetched. */
-    public boolean isAhead(long part) {
+    public boolean isFetchedAhead(long part) {
         return ahead.has(part);
     }
 

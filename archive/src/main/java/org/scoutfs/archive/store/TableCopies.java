@@ -27,17 +27,17 @@ public final class TableCopies {
      *     one
      * @return the storage object that holds the contents if it needs a new copy of its table, otherwise null
      */
-    public ObjectStorage.@Nullable Info findStale(CopyLocation place, boolean repair) throws IOException {
-        if (place.in() == null) {
+    public ObjectStorage.@Nullable Info findStale(CopyLocation location, boolean repair) throws IOException {
+        if (location.in() == null) {
             return null;
         }
-        ObjectStorage.Info object = store.inspect(place);
+        ObjectStorage.Info object = store.inspect(location);
         if (object.cold() || !repair && object.checksum().isEmpty()) {
             return null;
         }
         TableCopy copy = TableCopy.read(storage, object.name());
         boolean stale =
-                repair ? copy == null || !isExact(copy, place, object) : copy != null && !copy.describes(object);
+                repair ? copy == null || !isExact(copy, location, object) : copy != null && !copy.describes(object);
         return stale ? object : null;
     }
 
@@ -49,12 +49,12 @@ public final class TableCopies {
         return copy != null && !copy.checksum().isEmpty() && copy.describes(object);
     }
 
-    private boolean isExact(TableCopy copy, CopyLocation place, ObjectStorage.Info object) throws IOException {
+    private boolean isExact(TableCopy copy, CopyLocation location, ObjectStorage.Info object) throws IOException {
         return copy.bytes() == object.bytes()
                 && copy.checksum().equals(object.checksum())
-                && (place.isInPack()
+                && (location.isInPack()
                         ? Arrays.equals(copy.table(), PackIndex.encode(PackIndex.read(storage, object)))
-                        : copy.isTableOf(place.name()));
+                        : copy.isTableOf(location.name()));
     }
 
     /**
@@ -77,7 +77,7 @@ public final class TableCopies {
     public void renewPack(ObjectStorage.Info stale) throws IOException {
         List<CopyLocation> index = PackIndex.readFromPack(storage, stale);
         for (SmallObjects group : SmallObjects.group(stale.checksum().isEmpty() ? List.of() : index)) {
-            List<PackWriter.Encoded> _ = SmallObjects.readExactly(storage, group.places());
+            List<PackWriter.Encoded> _ = SmallObjects.readExactly(storage, group.locations());
         }
         new TableCopy(stale.bytes(), stale.checksum(), PackIndex.encode(index)).write(storage, stale.name());
     }

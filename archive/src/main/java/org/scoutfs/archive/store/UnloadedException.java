@@ -17,8 +17,8 @@ public abstract class UnloadedException extends ColdObjectException {
      *
      * @param medium a phrase such as "the cartridge A00001"
      */
-    protected UnloadedException(long store, CopyLocation place, String medium) {
-        super(place.toString(), 0, 0, ", on " + medium);
+    protected UnloadedException(long store, CopyLocation location, String medium) {
+        super(location.toString(), 0, 0, ", on " + medium);
         this.store = store;
         this.medium = medium;
     }

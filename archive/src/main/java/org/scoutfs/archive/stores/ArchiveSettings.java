@@ -68,7 +68,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
     }
 
     public long value(Setting setting) {
-        return values.getOrDefault(setting, setting.unset());
+        return values.getOrDefault(setting, setting.defaultValue());
     }
 
     /** Returns the store with this id, or null if the volume does not know it. */
@@ -85,7 +85,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
      * Finds a store by name, id or place; null if there is none. If several stores were at that place, the usable one
      * is preferred.
      */
-    public @Nullable KnownStore called(String text) {
+    public @Nullable KnownStore findStore(String text) {
         return stores.reversed().stream()
                 .filter(store -> store.isCalled(text))
                 .min(Comparator.comparing(store -> !store.state().isUsable()))
@@ -173,7 +173,7 @@ public record ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values
         String plain = last.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[._-]+", "");
         String base = plain.isEmpty() ? "store" : plain.substring(0, Math.min(plain.length(), 28));
         String name = base;
-        for (int number = 2; called(name) != null; number++) {
+        for (int number = 2; findStore(name) != null; number++) {
             name = base + "-" + number;
         }
         return name;

@@ -54,7 +54,7 @@ public final class Catalogs {
      * The entries of {@code reasons} which say that a catalog begins after the requested time. They are dropped if an
      * inherited catalog has the state.
      */
-    private final Set<String> tooYoung = new HashSet<>();
+    private final Set<String> tooYoungReasons = new HashSet<>();
 
     private int places;
 
@@ -203,7 +203,7 @@ public final class Catalogs {
 
     private void reportUse(Candidate used, List<Candidate> others) {
         if (used.named.inherited) {
-            reasons.removeAll(tooYoung);
+            reasons.removeAll(tooYoungReasons);
         }
         if (places > 1 || !reasons.isEmpty()) {
             reasons.forEach(remarks);
@@ -260,7 +260,7 @@ public final class Catalogs {
             if (state == null) {
                 String why = "the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME));
                 reasons.add(why);
-                tooYoung.add(why);
+                tooYoungReasons.add(why);
                 return List.of();
             }
             return at == null

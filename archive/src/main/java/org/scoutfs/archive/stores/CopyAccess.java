@@ -25,7 +25,7 @@ public interface CopyAccess {
     /** The access for checks: it never orders the restore of a cold copy. */
     CopyAccess CHECK = new CopyAccess() {
         @Override
-        public void order(Copy copy, ColdObjectException cold) {
+        public void orderRestore(Copy copy, ColdObjectException cold) {
             // A restore would be billed.
         }
     };
@@ -34,13 +34,13 @@ public interface CopyAccess {
     CopyAccess EARLIER = new CopyAccess() {
         @Override
         public StoredObject open(Copy copy) throws IOException {
-            return copy.store().open(copy.place(), copy.store().layout()::openEarlier);
+            return copy.store().open(copy.location(), copy.store().layout()::openEarlier);
         }
 
         @Override
-        public void order(Copy copy, ColdObjectException cold) throws IOException {
+        public void orderRestore(Copy copy, ColdObjectException cold) throws IOException {
             if (cold instanceof UnloadedException) {
-                copy.store().layout().loadEarlier(copy.place());
+                copy.store().layout().loadEarlier(copy.location());
             } else {
                 copy.store().storage().orderRestore(cold.name());
             }
@@ -48,11 +48,11 @@ public interface CopyAccess {
     };
 
     default StoredObject open(Copy copy) throws IOException {
-        return copy.store().open(copy.place());
+        return copy.store().open(copy.location());
     }
 
     /** Orders the restore of a cold copy, so that it can be read later. */
-    default void order(Copy copy, ColdObjectException cold) throws IOException {
+    default void orderRestore(Copy copy, ColdObjectException cold) throws IOException {
         if (!(cold instanceof UnloadedException)) {
             copy.store().storage().orderRestore(cold.name());
         }

@@ -88,7 +88,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
             return buffer;
         }
 
-        void release() {
+        void dropReference() {
             if (users.decrementAndGet() == 0) {
                 try (Arena _ = arena;
                         StoredObject _ = object) {
@@ -132,8 +132,8 @@ public final class CopyReader implements PartSource, AutoCloseable {
             throw e;
         }
         this.table = first.getValue();
-        this.version = first.getKey().place().name().version();
-        sources.removeIf(source -> source.copy.place().name().version() != version);
+        this.version = first.getKey().location().name().version();
+        sources.removeIf(source -> source.copy.location().name().version() != version);
     }
 
     /** Returns the data version of the file that these contents belong to. */
@@ -222,7 +222,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
 
     private <T> T fromAny(long part, Read<T> read) throws IOException {
         Source ahead = sources.stream()
-                .filter(source -> source.object != null && source.object.isAhead(part))
+                .filter(source -> source.object != null && source.object.isFetchedAhead(part))
                 .findFirst()
                 .orElse(null);
         Map<Copy, IOException> failures = new LinkedHashMap<>();
@@ -251,13 +251,13 @@ public final class CopyReader implements PartSource, AutoCloseable {
                             .forEach(source -> failed(source, health(source).timeout(timeout), failures));
                     break;
                 } else {
-                    attempts.running().forEach(source -> health(source).slow());
+                    attempts.running().forEach(source -> health(source).recordSlow());
                 }
             }
         } finally {
             attempts.running().forEach(this::abandon);
         }
-        throw verdict(failures);
+        throw chooseFailure(failures);
     }
 
     private boolean isOnlyBusy(Collection<Source> running, long waitedNanos) {
@@ -275,7 +275,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
                 source,
                 access.hasLoaded(source.copy.store()) || source.equals(ahead)
                         ? -1
-                        : health(source).choose()));
+                        : health(source).expectedNanosAndDecay()));
         return sources.stream()
                 .sorted(Comparator.comparing(expected::get))
                 .collect(Collectors.toCollection(ArrayDeque::new));
@@ -316,19 +316,19 @@ public final class CopyReader implements PartSource, AutoCloseable {
                 try {
                     call.run();
                 } finally {
-                    source.release();
+                    source.dropReference();
                 }
             });
         } catch (IOException e) {
-            source.release();
+            source.dropReference();
             throw e;
         }
     }
 
     private void abandon(Source source) {
-        health(source).slow();
+        health(source).recordSlow();
         sources.set(sources.indexOf(source), new Source(source.copy));
-        source.release();
+        source.dropReference();
     }
 
     /**
@@ -340,7 +340,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
         last = isPart ? ended.key().copy : last;
         if (isPart && !wasAhead && !access.hasLoaded(ended.key().copy.store())) {
             health(ended.key()).answered();
-            health(ended.key()).read(ended.tookNanos());
+            health(ended.key()).recordRead(ended.tookNanos());
         }
         return value;
     }
@@ -350,14 +350,14 @@ public final class CopyReader implements PartSource, AutoCloseable {
         switch (why) {
             case DamagedObjectException damaged -> damage.accept(source.copy, damaged);
             case UnloadedException _, UnreadableObjectException _ ->
-                health(source).slow();
+                health(source).recordSlow();
             case ObjectException _ -> {}
             default -> health(source).failed(why);
         }
     }
 
     /** Returns the exception to throw after all copies have failed. If a copy is cold, it first orders its restore. */
-    private IOException verdict(Map<Copy, IOException> failures) {
+    private IOException chooseFailure(Map<Copy, IOException> failures) {
         // Prefer a medium, which is loaded within minutes, to a restore, which takes hours. The order is fixed, so that
         // each attempt orders the same copy.
         List<Copy> cold = sources.stream()
@@ -369,7 +369,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
         for (Copy copy : cold) {
             ColdObjectException object = (ColdObjectException) Objects.requireNonNull(failures.get(copy));
             try {
-                stores.run(copy.store(), () -> access.order(copy, object));
+                stores.run(copy.store(), () -> access.orderRestore(copy, object));
                 return object;
             } catch (IOException e) {
                 failures.put(copy, e);
@@ -394,7 +394,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
 
     @Override
     public void close() {
-        sources.forEach(Source::release);
+        sources.forEach(Source::dropReference);
         sources.clear();
     }
 }

@@ -27,7 +27,7 @@ public final class Inheritance {
     /** The folder in which a store keeps all that it has inherited. */
     public static final String FOLDER = "retired/";
 
-    private static final String PLACES = "places/";
+    private static final String LISTS_FOLDER = "places/";
     private static final int GROUP_BITS = 10;
 
     private final ArchiveStore heir;
@@ -124,7 +124,7 @@ public final class Inheritance {
 
     /** Returns the heir's records for one group of inodes, by {@link #key}. */
     public Map<String, ArchiveRecord> list(long group) throws IOException {
-        String name = PLACES + HexFormat.of().toHexDigits(group);
+        String name = LISTS_FOLDER + HexFormat.of().toHexDigits(group);
         Map<String, ArchiveRecord> records = new TreeMap<>();
         try {
             for (String line : Fields.decode(storage.get(name)).list("copy")) {
@@ -149,7 +149,7 @@ public final class Inheritance {
                         .map(copy -> copy.getKey() + " " + copy.getValue().text())
                         .toList();
         storage.put(
-                PLACES + HexFormat.of().toHexDigits(group),
+                LISTS_FOLDER + HexFormat.of().toHexDigits(group),
                 new Fields().withList("copy", lines).encode());
         last = Map.entry(-1L, Map.of());
     }
@@ -186,8 +186,8 @@ public final class Inheritance {
     /** Returns the numbers of the groups that have lists. */
     public List<Long> groups() throws IOException {
         List<Long> groups = new ArrayList<>();
-        storage.forEach(PLACES, object -> {
-            String number = object.name().substring(PLACES.length());
+        storage.forEach(LISTS_FOLDER, object -> {
+            String number = object.name().substring(LISTS_FOLDER.length());
             return !number.matches("\\p{XDigit}{16}") || groups.add(HexFormat.fromHexDigitsToLong(number));
         });
         return groups;

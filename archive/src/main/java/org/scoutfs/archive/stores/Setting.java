@@ -29,7 +29,7 @@ public enum Setting {
     }
 
     /** Returns the default value, which applies if neither the volume nor an option gives one. */
-    public long unset() {
+    public long defaultValue() {
         return unset;
     }
 

@@ -30,7 +30,7 @@ final class StoreHealth {
      * Each choice among stores lowers a store's mean read time by one part in this number, so that a slow store is
      * retried now and then.
      */
-    private static final int FORGETTING = 64;
+    private static final int DECAY_DIVISOR = 64;
 
     private final ArchiveStore store;
     private final Host host;
@@ -81,7 +81,7 @@ final class StoreHealth {
 
     /** Whether reads are slow only because of the bandwidth limit, while the store itself answers. */
     boolean isOnlyLimited() {
-        return store.links().down().isHoldingBack() && stalledNanos() < SLOW_NANOS;
+        return store.links().down().isThrottling() && stalledNanos() < SLOW_NANOS;
     }
 
     /**
@@ -149,12 +149,12 @@ final class StoreHealth {
         failure = null;
     }
 
-    void read(long tookNanos) {
+    void recordRead(long tookNanos) {
         long before = readNanos;
         readNanos = before == 0 ? tookNanos : (7 * before + tookNanos) / 8;
     }
 
-    void slow() {
+    void recordSlow() {
         readNanos = SLOWEST_NANOS;
     }
 
@@ -167,10 +167,10 @@ final class StoreHealth {
      * Returns {@link #expectedNanos} for a choice among stores, and lowers the mean read time a little, so that a slow
      * store is eventually retried.
      */
-    long choose() {
+    long expectedNanosAndDecay() {
         long expected = expectedNanos();
         long mean = readNanos;
-        readNanos = mean - mean / FORGETTING;
+        readNanos = mean - mean / DECAY_DIVISOR;
         return expected;
     }
 
@@ -185,7 +185,7 @@ final class StoreHealth {
             calls.decrementAndGet();
             throw new IOException(store.location() + " has not answered " + MAX_CALLS + " requests");
         }
-        Runnable handedOver = Awaited.handOver(call);
+        Runnable handedOver = Awaited.inherit(call);
         host.threads().platform("archive-call", () -> {
             try {
                 handedOver.run();

@@ -60,7 +60,7 @@ public final class StoreOpener {
     /** Looks up in the settings which stores belong to the places that could not be opened. */
     public void identifyMissing(ArchiveSettings settings) {
         missing.replaceAll(store -> {
-            KnownStore known = settings.called(store.place());
+            KnownStore known = settings.findStore(store.place());
             return known == null ? store : new StoreSet.Missing(store.place(), known.id(), store.why());
         });
     }
@@ -156,7 +156,7 @@ public final class StoreOpener {
                 throw new IOException(Storages.withoutOptions(wanted.place) + " does not answer in time");
             }
             ArchiveStore store = result.get();
-            requireApart(store);
+            requireDistinctRecordName(store);
             opened.add(store);
             placesById.put(store.id(), wanted.place);
         } catch (IOException e) {
@@ -168,7 +168,7 @@ public final class StoreOpener {
      * Refuses a store that keeps its records in the same file attribute as an open store, because the two would
      * overwrite each other's records.
      */
-    private void requireApart(ArchiveStore store) throws FsException {
+    private void requireDistinctRecordName(ArchiveStore store) throws FsException {
         for (ArchiveStore other : opened) {
             if (other.recordName().equals(store.recordName())) {
                 throw new FsException(

@@ -71,7 +71,7 @@ public final class StoreSet implements AutoCloseable {
         }
 
         /** Returns the warning for a command that continues without this store. */
-        public String remark() {
+        public String warning() {
             return "going on without the store " + Storages.withoutOptions(place) + ": " + Reason.of(why);
         }
 
@@ -211,7 +211,7 @@ public final class StoreSet implements AutoCloseable {
     public StoreSet requireAny(Consumer<String> remarks) throws FsException {
         missing.stream()
                 .limit(Math.max(0, missing.size() - (stores.isEmpty() ? 1 : 0)))
-                .forEach(store -> remarks.accept(store.remark()));
+                .forEach(store -> remarks.accept(store.warning()));
         if (stores.isEmpty() && !missing.isEmpty()) {
             throw missing.getLast().failure();
         }
@@ -362,7 +362,7 @@ public final class StoreSet implements AutoCloseable {
     /** Sorts stores so that the one to read from comes first. */
     public List<ArchiveStore> bestFirst(Collection<ArchiveStore> some) {
         Map<ArchiveStore, Long> expected = new HashMap<>();
-        some.forEach(store -> expected.put(store, health(store).choose()));
+        some.forEach(store -> expected.put(store, health(store).expectedNanosAndDecay()));
         return some.stream().sorted(Comparator.comparing(expected::get)).toList();
     }
 
@@ -434,7 +434,7 @@ public final class StoreSet implements AutoCloseable {
             ended = attempt.next(timeoutNanos);
         }
         if (ended == null) {
-            own.slow();
+            own.recordSlow();
             IOException why = own.timeout(timeoutNanos);
             if (timeoutNanos >= StoreHealth.HANG_NANOS) {
                 own.failed(why);
@@ -485,25 +485,26 @@ public final class StoreSet implements AutoCloseable {
         Map<Long, SmallObjects.Contents> read = new HashMap<>();
         Map<Long, List<Copy>> left = new LinkedHashMap<>(files);
         for (ArchiveStore store : bestFirst(stores)) {
-            List<CopyLocation> places = left.values().stream()
+            List<CopyLocation> locations = left.values().stream()
                     .flatMap(List::stream)
                     .filter(copy -> copy.store().id() == store.id())
-                    .map(Copy::place)
+                    .map(Copy::location)
                     .toList();
-            for (SmallObjects group : isDown(store) ? List.<SmallObjects>of() : SmallObjects.group(places)) {
-                List<Long> inos =
-                        group.places().stream().map(place -> place.name().ino()).toList();
+            for (SmallObjects group : isDown(store) ? List.<SmallObjects>of() : SmallObjects.group(locations)) {
+                List<Long> inos = group.locations().stream()
+                        .map(location -> location.name().ino())
+                        .toList();
                 boolean hasOthers = inos.stream().allMatch(ino -> hasOtherCopy(files.get(ino), store));
                 long start = host.clock().nanoTime();
                 try {
                     call(store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, true, () -> group.readWarm(store))
-                            .forEach(one -> read.put(one.place().name().ino(), one));
+                            .forEach(one -> read.put(one.location().name().ino(), one));
                 } catch (ColdObjectException e) {
                     continue;
                 } catch (IOException e) {
                     break;
                 }
-                health(store).read(host.clock().nanoTime() - start);
+                health(store).recordRead(host.clock().nanoTime() - start);
                 inos.forEach(left::remove);
             }
         }
@@ -519,7 +520,7 @@ public final class StoreSet implements AutoCloseable {
      * Writes the settings into the stores that the volume owns, so that a restore finds them. A store that fails gets
      * them later from an agent.
      */
-    public void publish(Volume volume, ArchiveSettings changed, AgentLog log) {
+    public void writeSettings(Volume volume, ArchiveSettings changed, AgentLog log) {
         for (ArchiveStore store : answering()) {
             try {
                 if (Ownership.isOwner(volume, store)) {
@@ -533,7 +534,7 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /** Notes that a file was staged, so that it is not released again soon. */
-    public void used(long ino, long seconds) {
+    public void recordUse(long ino, long seconds) {
         stores.forEach(store -> store.uses().add(ino, seconds));
     }
 

@@ -18,7 +18,7 @@ public final class Awaited {
     }
 
     /** Wraps work for another thread, so that it counts as awaited whenever the work of this thread does. */
-    public static Runnable handOver(Runnable work) {
+    public static Runnable inherit(Runnable work) {
         if (!NOW.isBound()) {
             return work;
         }

@@ -51,7 +51,7 @@ final class Depth {
      * @param startDepth the depth when the transfer began
      * @param wasFull whether another transfer was refused while this one ran
      */
-    void measured(long bytes, long nanos, int startDepth, boolean wasFull) {
+    void adjust(long bytes, long nanos, int startDepth, boolean wasFull) {
         long counted = Math.max(SMALL_BYTES, bytes);
         int size = Long.numberOfLeadingZeros(counted);
         double cost = (double) Math.max(1, nanos) / counted;

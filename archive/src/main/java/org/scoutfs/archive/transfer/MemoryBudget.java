@@ -71,7 +71,7 @@ public final class MemoryBudget {
         return null;
     }
 
-    synchronized void release(long bytes, byte @Nullable [] buffer) {
+    synchronized void free(long bytes, byte @Nullable [] buffer) {
         reservedBytes -= bytes;
         if (buffer != null && buffer.length > 0 && buffer.length % KEPT_STEP_BYTES == 0) {
             spare.add(buffer);

@@ -101,7 +101,7 @@ public final class StoreLink {
         public void moved(long movedBytes) {
             lock.lock();
             try {
-                depth.measured(movedBytes, now() - startNanos, startDepth, refusals != refusalsBefore || waiting > 0);
+                depth.adjust(movedBytes, now() - startNanos, startDepth, refusals != refusalsBefore || waiting > 0);
             } finally {
                 lock.unlock();
             }
@@ -130,7 +130,7 @@ public final class StoreLink {
                 if (!closed) {
                     closed = true;
                     reservedBytes -= bytes;
-                    budget.release(bytes, buffer);
+                    budget.free(bytes, buffer);
                     buffer = null;
                     freed.signalAll();
                 }
@@ -210,7 +210,7 @@ public final class StoreLink {
     /** Runs work on a new thread, in a slot from {@link #tryTake}. The returned transfer owns the slot. */
     public <T> Transfer<T> start(Slot slot, Work<T> work) {
         Transfer<T> transfer = new Transfer<>(slot, work);
-        Objects.requireNonNull(host).threads().platform("archive-transfer", Awaited.handOver(transfer::run));
+        Objects.requireNonNull(host).threads().platform("archive-transfer", Awaited.inherit(transfer::run));
         return transfer;
     }
 
@@ -228,7 +228,7 @@ public final class StoreLink {
     /**
      * Waits until the rate limit allows a transfer of the given size. Call it before each read or write of contents.
      */
-    public void pace(long bytes) throws InterruptedIOException {
+    public void awaitRateLimit(long bytes) throws InterruptedIOException {
         try {
             if (rate != null) {
                 rate.await(bytes);
@@ -254,7 +254,7 @@ public final class StoreLink {
     }
 
     /** Whether transfers are waiting for the rate limit, so that their slowness is not the store's fault. */
-    public boolean isHoldingBack() {
+    public boolean isThrottling() {
         return rate != null && rate.hasWaiters();
     }
 

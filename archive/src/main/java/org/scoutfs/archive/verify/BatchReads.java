@@ -122,7 +122,7 @@ public final class BatchReads {
         List<Long> sound = new ArrayList<>();
         for (SmallObjects.Contents contents : group.read(store)) {
             CurrentCopy copy =
-                    Objects.requireNonNull(copies.get(contents.place().name().ino()));
+                    Objects.requireNonNull(copies.get(contents.location().name().ino()));
             if (copy.record().sha256().equals(ContentsSum.of(MemorySegment.ofArray(contents.bytes())))) {
                 sound.add(copy.ino());
             }

@@ -106,19 +106,19 @@ public final class ContentsScrub implements AutoCloseable {
                     && record.covers(state);
             if (comparable && record != null) {
                 // A file that was released meanwhile must not be read, because that would recall it.
-                VolumeFile.Range differs =
-                        FileComparison.firstDifference(file, () -> store.openTable(record.place()), record, bytes -> {
+                VolumeFile.Range differs = FileComparison.firstDifference(
+                        file, () -> store.openTable(record.location()), record, bytes -> {
                             pace.take(bytes);
-                            return isPresent(file, state);
+                            return isUnchangedAndOnline(file, state);
                         });
-                if (differs != null && isPresent(file, state)) {
+                if (differs != null && isUnchangedAndOnline(file, state)) {
                     problems.add("%s: bytes %d to %d are not those that were archived as %s/%s"
                             .formatted(
                                     volume.name(ino),
                                     differs.from(),
                                     differs.to() - 1,
                                     store.location(),
-                                    record.place().object()));
+                                    record.location().object()));
                 }
             }
         } catch (ObjectException e) {
@@ -134,7 +134,7 @@ public final class ContentsScrub implements AutoCloseable {
     }
 
     /** Returns whether a file still has the data version that is being compared, and is completely online. */
-    private static boolean isPresent(VolumeFile file, VolumeFile.State state) throws FsException {
+    private static boolean isUnchangedAndOnline(VolumeFile file, VolumeFile.State state) throws FsException {
         VolumeFile.State now = file.state();
         return now.version() == state.version() && now.size() == state.size() && now.offline() == 0;
     }

@@ -31,6 +31,6 @@ record CurrentCopy(FileFacts file, ArchiveRecord record) {
     }
 
     CopyLocation place() {
-        return record.place();
+        return record.location();
     }
 }

@@ -58,8 +58,8 @@ final class EarlierCopies implements AutoCloseable {
             if (!samePosition && (step.size() >= STEP_COPIES || bytes >= STEP_BYTES)) {
                 break;
             }
-            if (samePosition && step.getLast().place().equals(copy.place())) {
-                step.add(step.removeLast().with(copy));
+            if (samePosition && step.getLast().location().equals(copy.location())) {
+                step.add(step.removeLast().mergedWith(copy));
             } else {
                 step.add(copy);
                 bytes += Math.min(copy.bytes(), STEP_BYTES);

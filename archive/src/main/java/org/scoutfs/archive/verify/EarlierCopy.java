@@ -17,10 +17,10 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * @param state the latest state that refers to the copy
  * @param twins other copies of that data version; only collected for a repair
  */
-record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin> twins) {
-    private static final int PLACE_WORDS = 2;
+record EarlierCopy(CopyLocation location, long size, CatalogState state, List<Twin> twins) {
+    private static final int LOCATION_WORDS = 2;
     /** The number of words at the start of a line that identify the copy. */
-    private static final int KEY_WORDS = 2 + PLACE_WORDS;
+    private static final int KEY_WORDS = 2 + LOCATION_WORDS;
 
     private static final int STATE_WORD = KEY_WORDS + 1;
     private static final int TWINS_WORD = STATE_WORD + 4;
@@ -30,15 +30,15 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
      *
      * @param store the id of the store that has it
      */
-    record Twin(long store, CopyLocation place) {}
+    record Twin(long store, CopyLocation location) {}
 
     /**
      * Returns this copy's position in the order of verification, as two numbers that a scheduled run can save. The
      * copies in one pack follow each other. A few copies may share a position.
      */
     SeqEntry position() {
-        CopyLocation.Part part = place.in();
-        return new SeqEntry(Integer.toUnsignedLong(place.object().hashCode()), part == null ? 0 : part.offset());
+        CopyLocation.Part part = location.in();
+        return new SeqEntry(Integer.toUnsignedLong(location.object().hashCode()), part == null ? 0 : part.offset());
     }
 
     static String key(SeqEntry position) {
@@ -47,14 +47,14 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
 
     /** Encodes this copy as a line that sorts by {@link #position}. */
     String line() {
-        StringBuilder line = new StringBuilder(key(position()) + " " + words(place) + " " + size + " "
+        StringBuilder line = new StringBuilder(key(position()) + " " + words(location) + " " + size + " "
                 + state.unixSeconds() + " " + state.number() + " " + state.seq() + " " + state.id());
-        twins.forEach(twin -> line.append(' ').append(twin.store).append(' ').append(words(twin.place)));
+        twins.forEach(twin -> line.append(' ').append(twin.store).append(' ').append(words(twin.location)));
         return line.toString();
     }
 
-    private static String words(CopyLocation place) {
-        return place.name() + " " + (place.in() == null ? "-" : place.in());
+    private static String words(CopyLocation location) {
+        return location.name() + " " + (location.in() == null ? "-" : location.in());
     }
 
     static EarlierCopy parse(String line) {
@@ -65,10 +65,11 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
                 Long.parseLong(words[STATE_WORD + 2]),
                 Long.parseLong(words[STATE_WORD + 3]));
         List<Twin> twins = new ArrayList<>();
-        for (int at = TWINS_WORD; at < words.length; at += 1 + PLACE_WORDS) {
+        for (int at = TWINS_WORD; at < words.length; at += 1 + LOCATION_WORDS) {
             twins.add(new Twin(Long.parseLong(words[at]), place(words, at + 1)));
         }
-        return new EarlierCopy(place(words, KEY_WORDS - PLACE_WORDS), Long.parseLong(words[KEY_WORDS]), state, twins);
+        return new EarlierCopy(
+                place(words, KEY_WORDS - LOCATION_WORDS), Long.parseLong(words[KEY_WORDS]), state, twins);
     }
 
     private static CopyLocation place(String[] words, int at) {
@@ -77,9 +78,9 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
     }
 
     /** Merges two entries for the same copy, keeping the later state and the twins of both. */
-    EarlierCopy with(EarlierCopy other) {
+    EarlierCopy mergedWith(EarlierCopy other) {
         return new EarlierCopy(
-                place,
+                location,
                 size,
                 state.compareTo(other.state) >= 0 ? state : other.state,
                 Stream.concat(twins.stream(), other.twins.stream()).distinct().toList());
@@ -87,7 +88,7 @@ record EarlierCopy(CopyLocation place, long size, CatalogState state, List<Twin>
 
     /** Returns the approximate number of bytes that must be read to verify this copy. */
     long bytes() {
-        CopyLocation.Part part = place.in();
+        CopyLocation.Part part = location.in();
         return part == null ? size : part.bytes();
     }
 }

@@ -50,7 +50,7 @@ final class EarlierListing {
     void read(Inheritance inherited, CatalogState latest) throws FsException, IOException {
         for (long group : inherited.groups()) {
             for (ArchiveRecord record : inherited.list(group).values()) {
-                batch.add(new EarlierCopy(record.place(), record.size(), latest, List.of()));
+                batch.add(new EarlierCopy(record.location(), record.size(), latest, List.of()));
             }
             flush();
         }
@@ -71,44 +71,46 @@ final class EarlierListing {
         }
         List<EarlierCopy.Twin> twins = new ArrayList<>();
         for (ArchiveStore other : twinStores) {
-            addTwin(record.place(), ArchiveRecord.of(record.object().ino(), inode, other), twins);
-            addTwin(record.place(), ArchiveRecord.interim(record.object().ino(), inode, other), twins);
+            addTwin(record.location(), ArchiveRecord.of(record.object().ino(), inode, other), twins);
+            addTwin(record.location(), ArchiveRecord.interim(record.object().ino(), inode, other), twins);
         }
-        batch.add(new EarlierCopy(record.place(), record.size(), state, twins));
+        batch.add(new EarlierCopy(record.location(), record.size(), state, twins));
         if (batch.size() >= BATCH) {
             flush();
         }
     }
 
-    private void addTwin(CopyLocation place, @Nullable ArchiveRecord other, List<EarlierCopy.Twin> twins) {
+    private void addTwin(CopyLocation location, @Nullable ArchiveRecord other, List<EarlierCopy.Twin> twins) {
         if (other != null
-                && other.version() == place.name().version()
-                && !(other.store() == store.id() && other.place().equals(place))) {
-            twins.add(new EarlierCopy.Twin(other.store(), other.place()));
+                && other.version() == location.name().version()
+                && !(other.store() == store.id() && other.location().equals(location))) {
+            twins.add(new EarlierCopy.Twin(other.store(), other.location()));
         }
     }
 
     private void flush() throws FsException, IOException {
-        Map<Long, Present> files = files(
-                batch.stream().map(copy -> copy.place().name().ino()).distinct().toList());
+        Map<Long, Present> files = files(batch.stream()
+                .map(copy -> copy.location().name().ino())
+                .distinct()
+                .toList());
         for (EarlierCopy copy : batch) {
-            Present file = files.get(copy.place().name().ino());
+            Present file = files.get(copy.location().name().ino());
             if (file == null) {
                 into.add(copy);
-            } else if (!isReadFor(file, copy.place())) {
+            } else if (!isVerifiedWithFile(file, copy.location())) {
                 // A repair of the file may have put the same contents at a new location.
                 List<EarlierCopy.Twin> twins = new ArrayList<>(copy.twins());
-                twinStores.forEach(other -> addTwin(copy.place(), file.recordsByStore.get(other.id()), twins));
-                into.add(new EarlierCopy(copy.place(), copy.size(), copy.state(), twins));
+                twinStores.forEach(other -> addTwin(copy.location(), file.recordsByStore.get(other.id()), twins));
+                into.add(new EarlierCopy(copy.location(), copy.size(), copy.state(), twins));
             }
         }
         batch.clear();
     }
 
-    private boolean isReadFor(Present file, CopyLocation place) {
+    private boolean isVerifiedWithFile(Present file, CopyLocation location) {
         ArchiveRecord record = file.recordsByStore.get(store.id());
         return record != null
-                && record.place().equals(place)
+                && record.location().equals(location)
                 && (record.covers(file.state) || file.state.offline() > 0);
     }
 

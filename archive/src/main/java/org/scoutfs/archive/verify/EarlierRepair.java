@@ -57,10 +57,11 @@ final class EarlierRepair {
     void replace(List<Lost<EarlierCopy>> damaged) throws IOException {
         Map<String, List<Lost<EarlierCopy>>> byPack = new LinkedHashMap<>();
         for (Lost<EarlierCopy> one : damaged) {
-            CopyLocation place = one.copy().place();
-            if (place.isInPack()) {
-                byPack.computeIfAbsent(place.object(), _ -> new ArrayList<>()).add(one);
-            } else if (useTwin(one, twin -> store.rewrite(place, twin))) {
+            CopyLocation location = one.copy().location();
+            if (location.isInPack()) {
+                byPack.computeIfAbsent(location.object(), _ -> new ArrayList<>())
+                        .add(one);
+            } else if (useTwin(one, twin -> store.rewrite(location, twin))) {
                 outcomes.replaced(one);
             }
         }
@@ -103,10 +104,10 @@ final class EarlierRepair {
             return false;
         }
         MemorySegment contents = twin.readPart(0, MemorySegment.ofArray(new byte[(int) twin.size()]));
-        PackWriter.Encoded object = PackWriter.encode(copy.place().name(), contents);
-        boolean same = object.name().equals(copy.place().name()) && object.bytes().length == copy.bytes();
+        PackWriter.Encoded object = PackWriter.encode(copy.location().name(), contents);
+        boolean same = object.name().equals(copy.location().name()) && object.bytes().length == copy.bytes();
         if (same) {
-            sound.put(copy.place(), object);
+            sound.put(copy.location(), object);
         }
         return same;
     }
@@ -120,7 +121,7 @@ final class EarlierRepair {
                     .filter(one -> one.id() == twin.store())
                     .findFirst()
                     .orElseThrow();
-            try (StoredObject object = from.open(twin.place())) {
+            try (StoredObject object = from.open(twin.location())) {
                 if (object.size() == damaged.copy().size() && use.succeeds(object)) {
                     return true;
                 }

@@ -57,7 +57,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     /** The copies that wait for their restore from cold storage. */
     private EarlierCopies cold = new EarlierCopies();
     /** The copies that were not found at their location, and wait for the search through all packs. */
-    private EarlierCopies unplaced = new EarlierCopies();
+    private EarlierCopies notFound = new EarlierCopies();
     /** Whether missing copies are searched for in all packs. False while the results of that search are verified. */
     private boolean searchesPacks = true;
 
@@ -124,7 +124,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     Set<EarlierCopy> unread(List<EarlierCopy> copies) throws IOException {
         return options.restoreCold()
                 ? Set.of()
-                : search.find(copies, EarlierCopy::place).unread().collect(Collectors.toSet());
+                : search.find(copies, EarlierCopy::location).unread().collect(Collectors.toSet());
     }
 
     /** Verifies copies. For cold ones, it at most orders the restore, and {@link #finish} reads them. */
@@ -132,21 +132,21 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         List<Lost<EarlierCopy>> failed = new ArrayList<>();
         List<EarlierCopy> warm = copies;
         if (!options.restoreCold()) {
-            ObjectSearch.Found<EarlierCopy> found = search.find(copies, EarlierCopy::place);
+            ObjectSearch.Found<EarlierCopy> found = search.find(copies, EarlierCopy::location);
             count(new Counts(0, 0, found.cold().size(), 0, 0));
-            found.rewritten().forEach(one -> tables.leftUnverified(one.why()));
+            found.rewritten().forEach(one -> tables.countUnverified(one.why()));
             failed.addAll(found.lost());
             warm = found.warm();
         }
         Set<CopyLocation> sound = readTogether(warm);
         Set<String> coldObjects = new HashSet<>();
         for (EarlierCopy copy : warm) {
-            if (coldObjects.contains(copy.place().object())) {
+            if (coldObjects.contains(copy.location().object())) {
                 waits(copy);
-            } else if (!sound.contains(copy.place())) {
+            } else if (!sound.contains(copy.location())) {
                 try {
                     if (!readAlone(copy)) {
-                        coldObjects.add(copy.place().object());
+                        coldObjects.add(copy.location().object());
                         waits(copy);
                     }
                 } catch (ObjectException e) {
@@ -154,18 +154,18 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
                 }
             }
         }
-        handle(failed);
+        handleFailures(failed);
         log.progress("verified " + Counted.of(counts.copies(), "object") + " of earlier states");
     }
 
     private Set<CopyLocation> readTogether(List<EarlierCopy> copies) throws IOException {
         Set<CopyLocation> sound = new HashSet<>();
         for (SmallObjects group :
-                SmallObjects.group(copies.stream().map(EarlierCopy::place).toList())) {
+                SmallObjects.group(copies.stream().map(EarlierCopy::location).toList())) {
             List<SmallObjects.Contents> read = group.read(store);
-            tables.readTogether(group, read);
+            tables.afterGroupRead(group, read);
             for (SmallObjects.Contents contents : read) {
-                sound.add(contents.place());
+                sound.add(contents.location());
                 count(new Counts(1, contents.bytes().length, 0, 0, 0));
             }
         }
@@ -174,8 +174,8 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
 
     /** Verifies one copy. Returns false if it must wait for a restore from cold storage. */
     private boolean readAlone(EarlierCopy copy) throws IOException {
-        try (StoredObject object = store.open(copy.place())) {
-            tables.read(copy.place(), object, () -> {
+        try (StoredObject object = store.open(copy.location())) {
+            tables.read(copy.location(), object, () -> {
                 object.readAll();
                 return object;
             });
@@ -196,7 +196,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         }
     }
 
-    private void handle(List<Lost<EarlierCopy>> failed) throws IOException {
+    private void handleFailures(List<Lost<EarlierCopy>> failed) throws IOException {
         List<Lost<EarlierCopy>> repairable = new ArrayList<>();
         Map<CatalogState, Boolean> kept = new HashMap<>();
         for (Lost<EarlierCopy> one : failed) {
@@ -209,8 +209,8 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             }
             if (!options.repair() || !(one.why() instanceof DamagedObjectException)) {
                 report(one, "");
-            } else if (searchesPacks && moves.add(one.copy().place())) {
-                unplaced.add(one.copy());
+            } else if (searchesPacks && moves.add(one.copy().location())) {
+                notFound.add(one.copy());
             } else {
                 repairable.add(one);
             }
@@ -241,7 +241,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
 
     private String describe(Lost<EarlierCopy> damaged) throws IOException {
         CatalogState state = damaged.copy().state();
-        long ino = damaged.copy().place().name().ino();
+        long ino = damaged.copy().location().name().ino();
         presentHistory = presentHistory == null ? catalog.lastHistory() : presentHistory;
         // In another history, the inode number may have belonged to another file.
         String file = presentHistory.contains(state) ? volume.name(ino) : "inode " + Long.toUnsignedString(ino);
@@ -255,7 +255,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
 
     /** Returns whether any copy has been postponed until {@link #finish}. */
     boolean isWaiting() {
-        return cold.added() + unplaced.added() > 0;
+        return cold.added() + notFound.added() > 0;
     }
 
     /** Verifies the postponed copies: those that wait for a restore from cold storage, or for a rebuilt move list. */
@@ -263,8 +263,8 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         awaitCold();
         moves.rebuild();
         searchesPacks = false;
-        try (EarlierCopies again = unplaced) {
-            unplaced = new EarlierCopies();
+        try (EarlierCopies again = notFound) {
+            notFound = new EarlierCopies();
             verify(again);
             awaitCold();
         } finally {

@@ -28,7 +28,7 @@ final class LostMoves {
     private final AgentLog log;
 
     /** The copies to search for, as lines {@code DIGEST PACK OFFSET}; null while there are none. */
-    private @Nullable SortedLines sought;
+    private @Nullable SortedLines missingCopies;
 
     private String lastGonePack = "";
 
@@ -38,23 +38,23 @@ final class LostMoves {
     }
 
     /** Adds an unreadable copy to the search and returns true, if a lost or damaged move list may be the cause. */
-    boolean add(CopyLocation place) throws IOException {
-        CopyLocation.Part part = place.in();
+    boolean add(CopyLocation location) throws IOException {
+        CopyLocation.Part part = location.in();
         if (part == null
                 || !part.isInPack()
                 || !part.object().equals(lastGonePack) && store.storage().info(part.object()) != null) {
             return false;
         }
         lastGonePack = part.object();
-        sought = sought == null ? new SortedLines(MEMORY_BYTES) : sought;
-        sought.add(place.name().digest() + " " + part.object() + " " + part.offset());
+        missingCopies = missingCopies == null ? new SortedLines(MEMORY_BYTES) : missingCopies;
+        missingCopies.add(location.name().digest() + " " + part.object() + " " + part.offset());
         return true;
     }
 
     /** Searches all packs for the added copies, and writes the locations that it finds into the move lists. */
     void rebuild() throws IOException {
-        SortedLines added = sought;
-        sought = null;
+        SortedLines added = missingCopies;
+        missingCopies = null;
         if (added == null) {
             return;
         }
@@ -75,8 +75,8 @@ final class LostMoves {
     private void readIndexes(SortedLines indexed) throws IOException {
         store.storage().forEach(PackWriter.PREFIX, pack -> {
             log.progress("searching " + pack.name());
-            for (CopyLocation place : index(pack)) {
-                indexed.add(place.name().digest() + " " + place.in());
+            for (CopyLocation location : index(pack)) {
+                indexed.add(location.name().digest() + " " + location.in());
             }
             return true;
         });
@@ -115,17 +115,17 @@ final class LostMoves {
     private void writeLists(SortedLines.Cursor found) throws IOException {
         for (String line = found.next(); line != null; ) {
             String pack = line.substring(0, line.indexOf(' '));
-            SortedMap<Long, CopyLocation.Part> places = new TreeMap<>();
+            SortedMap<Long, CopyLocation.Part> locations = new TreeMap<>();
             for (; line != null && line.startsWith(pack + " "); line = found.next()) {
                 String[] words = line.split(" ", -1);
                 CopyLocation.Part to = CopyLocation.Part.parse(words[2]);
                 if (to != null) {
-                    places.put(Long.parseLong(words[1]), to);
+                    locations.put(Long.parseLong(words[1]), to);
                 }
             }
-            if (store.moved().amend(pack, places)) {
+            if (store.moved().amend(pack, locations)) {
                 log.plain("rebuilt " + store.location() + "/" + MovedObjects.PREFIX + pack + ": found "
-                        + Counted.of(places.size(), "copy", "copies") + " in other packs");
+                        + Counted.of(locations.size(), "copy", "copies") + " in other packs");
             }
         }
     }

@@ -65,17 +65,17 @@ final class ObjectSearch {
         Map<CopyLocation, T> byPlace = new LinkedHashMap<>();
         List<T> alone = new ArrayList<>();
         for (T copy : copies) {
-            CopyLocation place = placeOf.apply(copy);
-            if (place.isInPack()) {
-                byPlace.put(place, copy);
+            CopyLocation location = placeOf.apply(copy);
+            if (location.isInPack()) {
+                byPlace.put(location, copy);
             } else {
                 alone.add(copy);
             }
         }
-        findAlone(alone, placeOf, found);
+        checkUnpacked(alone, placeOf, found);
         Function<Located, T> copyOf = one -> Objects.requireNonNull(byPlace.get(one.named()));
         Map<String, ObjectException> missing = new HashMap<>();
-        for (Located one : store.moved().follow(byPlace.keySet(), together -> findInOne(together, copyOf, found))) {
+        for (Located one : store.moved().follow(byPlace.keySet(), together -> checkPack(together, copyOf, found))) {
             ObjectException why = missing.get(one.now().object());
             if (why == null) {
                 store.checkPresent();
@@ -91,17 +91,17 @@ final class ObjectSearch {
      * Checks copies that are not in a pack. Copies that share an index on tape are checked together, so that the index
      * is read only once.
      */
-    private <T> void findAlone(Collection<T> copies, Function<T, CopyLocation> placeOf, Found<T> found)
+    private <T> void checkUnpacked(Collection<T> copies, Function<T, CopyLocation> placeOf, Found<T> found)
             throws IOException {
         String last = "";
         for (T copy : copies.stream()
                 .sorted(Comparator.comparing(one -> placeOf.apply(one).object()))
                 .toList()) {
-            CopyLocation place = placeOf.apply(copy);
-            objects += place.object().equals(last) ? 0 : 1;
-            last = place.object();
+            CopyLocation location = placeOf.apply(copy);
+            objects += location.object().equals(last) ? 0 : 1;
+            last = location.object();
             try {
-                (store.inspect(place).cold() ? found.cold : found.warm).add(copy);
+                (store.inspect(location).cold() ? found.cold : found.warm).add(copy);
             } catch (ObjectException e) {
                 found.fail(copy, e);
             }
@@ -114,7 +114,7 @@ final class ObjectSearch {
     }
 
     /** Checks copies that are in the same pack. Returns false if the pack is missing. */
-    private <T> boolean findInOne(List<Located> copies, Function<Located, T> copyOf, Found<T> found)
+    private <T> boolean checkPack(List<Located> copies, Function<Located, T> copyOf, Found<T> found)
             throws IOException {
         Located last = Collections.max(copies, Comparator.comparingLong(ObjectSearch::end));
         String name = last.now().object();
@@ -125,7 +125,7 @@ final class ObjectSearch {
                 info = store.inspect(last.now());
             }
         } catch (ObjectException e) {
-            return findInFailed(copies, e, copyOf, found);
+            return checkDamagedPack(copies, e, copyOf, found);
         }
         if (!info.name().equals(name)) {
             return false;
@@ -142,12 +142,12 @@ final class ObjectSearch {
      * Sorts the copies of a pack that failed its check. In a truncated warm pack, the copies before the cut can still
      * be read. Returns false if the pack is missing.
      */
-    private <T> boolean findInFailed(
+    private <T> boolean checkDamagedPack(
             List<Located> copies, ObjectException why, Function<Located, T> copyOf, Found<T> found) throws IOException {
-        CopyLocation place = copies.getFirst().now();
+        CopyLocation location = copies.getFirst().now();
         long readableBytes = -1;
         if (!(why instanceof UnreadableObjectException)) {
-            ObjectStorage.Info pack = store.storage().info(place.object());
+            ObjectStorage.Info pack = store.storage().info(location.object());
             if (pack == null) {
                 return false;
             }

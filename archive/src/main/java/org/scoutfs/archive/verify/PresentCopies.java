@@ -63,22 +63,26 @@ final class PresentCopies {
      * @return whether a damage note for the copy may be removed
      */
     boolean readOrCompare(
-            VolumeFile file, CopyLocation place, @Nullable ArchiveRecord record, boolean current, @Nullable Read early)
+            VolumeFile file,
+            CopyLocation location,
+            @Nullable ArchiveRecord record,
+            boolean current,
+            @Nullable Read early)
             throws FsException, IOException {
         String expected = record == null ? "" : record.sha256();
         String given = current ? file.record(FileFacts.GIVEN_SUM) : null;
         String sum;
         try {
-            sum = read(place, expected, current && (sound.addsSums() || given != null), early);
+            sum = read(location, expected, current && (sound.addsSums() || given != null), early);
         } catch (UnloadedException e) {
-            return compareWithIndexes(place);
+            return compareWithIndexes(location);
         } catch (ColdObjectException e) {
             if (restoreCold) {
                 store.storage().orderRestore(e.name());
                 throw e;
             }
-            store.inspect(place);
-            sound.compared(place);
+            store.inspect(location);
+            sound.countCompared(location);
             return false;
         }
         if (record != null && current && !sum.isEmpty()) {
@@ -96,21 +100,21 @@ final class PresentCopies {
      *
      * @return whether a damage note for the copy may be removed
      */
-    private boolean compareWithIndexes(CopyLocation place) throws IOException {
-        store.inspect(place);
-        if (isSuspect(place)) {
-            if (noted.contains(place.name().ino())) {
-                store.requireTrusted(place);
+    private boolean compareWithIndexes(CopyLocation location) throws IOException {
+        store.inspect(location);
+        if (isSuspect(location)) {
+            if (noted.contains(location.name().ino())) {
+                store.requireTrusted(location);
             }
             suspect++;
         }
-        sound.compared(place);
+        sound.countCompared(location);
         return true;
     }
 
-    boolean isSuspect(CopyLocation place) throws IOException {
+    boolean isSuspect(CopyLocation location) throws IOException {
         try {
-            store.requireTrusted(place);
+            store.requireTrusted(location);
             return false;
         } catch (ObjectException e) {
             return true;
@@ -122,7 +126,7 @@ final class PresentCopies {
      *
      * @param sha256 empty if it is not known
      */
-    record Read(CopyLocation place, long size, long dataBytes, String sha256) {}
+    record Read(CopyLocation location, long size, long dataBytes, String sha256) {}
 
     /**
      * Reads a copy ahead of time, if its record has a checksum and its table needs no renewal. It records nothing. May
@@ -150,23 +154,24 @@ final class PresentCopies {
      * @param wantsSum whether to compute the SHA-256 even if none is expected
      * @return the SHA-256; empty if it is not known
      */
-    private String read(CopyLocation place, String expected, boolean wantsSum, @Nullable Read early)
+    private String read(CopyLocation location, String expected, boolean wantsSum, @Nullable Read early)
             throws IOException {
         Read read = early;
-        if (read == null || !read.place.equals(place) || !read.sha256.equals(expected)) {
-            try (StoredObject object = store.open(place)) {
+        if (read == null || !read.location.equals(location) || !read.sha256.equals(expected)) {
+            try (StoredObject object = store.open(location)) {
                 object.requireLoaded();
-                read = tables.read(place, object, () -> read(place, object, expected, wantsSum, sound::showProgress));
+                read = tables.read(
+                        location, object, () -> read(location, object, expected, wantsSum, sound::showProgress));
             }
-        } else if (place.isInPack()) {
-            tables.readInPack(place);
+        } else if (location.isInPack()) {
+            tables.afterReadInPack(location);
         }
-        sound.read(place, read.size, read.dataBytes);
+        sound.countRead(location, read.size, read.dataBytes);
         return read.sha256;
     }
 
     private static Read read(
-            CopyLocation place, StoredObject object, String expected, boolean wantsSum, LongConsumer progress)
+            CopyLocation location, StoredObject object, String expected, boolean wantsSum, LongConsumer progress)
             throws IOException {
         long stored = object.storedBytes();
         long holes = object.size() - stored;
@@ -193,6 +198,6 @@ final class PresentCopies {
                         + ", but the file's record says " + expected);
             }
         }
-        return new Read(place, object.size(), object.dataBytes(), summed ? sum.text() : expected);
+        return new Read(location, object.size(), object.dataBytes(), summed ? sum.text() : expected);
     }
 }

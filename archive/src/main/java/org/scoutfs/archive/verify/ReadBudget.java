@@ -38,28 +38,28 @@ final class ReadBudget {
      * @param copy null if the file has no current copy
      * @param cold whether the copy is only compared, not read
      */
-    boolean take(@Nullable FileFacts file, @Nullable CurrentCopy copy, boolean cold) {
+    boolean tryCharge(@Nullable FileFacts file, @Nullable CurrentCopy copy, boolean cold) {
         boolean large = file != null && file.stat().size() > PackWriter.FILE_BYTES;
-        return take(cold ? 0 : bytes(file, copy), cold && large, copy == null ? null : copy.place());
+        return tryCharge(cold ? 0 : bytes(file, copy), cold && large, copy == null ? null : copy.place());
     }
 
     /** Charges the cost of a copy that only earlier states need, and returns false if the budget does not cover it. */
-    boolean take(EarlierCopy copy, boolean cold) {
-        CopyLocation.Part part = copy.place().in();
-        return take(
+    boolean tryCharge(EarlierCopy copy, boolean cold) {
+        CopyLocation.Part part = copy.location().in();
+        return tryCharge(
                 cold ? 0 : part == null ? copy.size() : bytes(part),
                 cold && copy.size() > PackWriter.FILE_BYTES,
-                copy.place());
+                copy.location());
     }
 
-    private boolean take(long bytes, boolean ownRequest, @Nullable CopyLocation place) {
+    private boolean tryCharge(long bytes, boolean ownRequest, @Nullable CopyLocation location) {
         long cost = Math.max(ownRequest ? COLD_BYTES : MIN_FILE_BYTES, bytes);
         if (spentBytes > 0 && cost > limitBytes - spentBytes && (anyCopy || spentBytes >= limitBytes)) {
             return false;
         }
         spentBytes += Math.min(cost, Long.MAX_VALUE - spentBytes);
         anyCopy |= bytes > 0;
-        last = place == null ? last : place.in();
+        last = location == null ? last : location.in();
         return true;
     }
 

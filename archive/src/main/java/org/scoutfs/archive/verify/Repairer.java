@@ -56,7 +56,7 @@ final class Repairer {
         } else {
             // The new copy keeps the data version of the released contents, although online blocks of the file may have
             // changed since.
-            contents = sources.released(ino, file, state);
+            contents = sources.releasedContents(ino, file, state);
             try (CopyReader source = sources.openElsewhere(ino, file, contents, store)) {
                 copy = copier.copy(ino, source, contents.mtime(), state);
                 size = source.size();
@@ -72,7 +72,7 @@ final class Repairer {
         }
         ArchiveRecord record = new ArchiveRecord(
                 store.id(),
-                copy.place(),
+                copy.location(),
                 size,
                 contents.mtime(),
                 clock.wallTime().seconds());

@@ -97,8 +97,9 @@ public final class ScheduledVerification {
         VerifyState saved = saved(store);
         long maxAge = options.maxAgeSeconds != null ? options.maxAgeSeconds : saved == null ? 0 : saved.maxAgeSeconds();
         this.state = saved == null || saved.firstSeconds() == 0
-                ? new VerifyState(store.history(), maxAge, beganSeconds, beganSeconds, Map.of())
-                : new VerifyState(store.history(), maxAge, saved.firstSeconds(), saved.activeSeconds(), saved.rounds());
+                ? new VerifyState(store.historyId(), maxAge, beganSeconds, beganSeconds, Map.of())
+                : new VerifyState(
+                        store.historyId(), maxAge, saved.firstSeconds(), saved.activeSeconds(), saved.rounds());
     }
 
     /**
@@ -107,7 +108,7 @@ public final class ScheduledVerification {
      */
     public static @Nullable VerifyState saved(ArchiveStore store) throws IOException {
         VerifyState saved = VerifyState.read(store.storage());
-        if (saved == null || saved.history().equals(store.history())) {
+        if (saved == null || saved.history().equals(store.historyId())) {
             return saved;
         }
         VerifyRound complete = saved.round(Part.READ);
@@ -261,7 +262,7 @@ public final class ScheduledVerification {
     private static int affordable(List<EarlierCopy> step, Set<EarlierCopy> unread, ReadBudget budget) {
         for (int i = 0; i < step.size(); i++) {
             EarlierCopy copy = step.get(i);
-            if (!budget.take(copy, unread.contains(copy))
+            if (!budget.tryCharge(copy, unread.contains(copy))
                     && (i == 0 || !copy.position().equals(step.get(i - 1).position()))) {
                 return i;
             }
@@ -302,7 +303,7 @@ public final class ScheduledVerification {
             long stepBytes = verifier.hosts() == 1 ? STEP_BYTES : verifier.hosts() * SHARED_STEP_BYTES;
             for (; end < entries.size() && budget.spentBytes() - spent < stepBytes; end++) {
                 long ino = entries.get(end).ino();
-                if (!budget.take(
+                if (!budget.tryCharge(
                         verifier.isReported(ino) ? null : files.get(ino), copies.get(ino), cold.contains(ino))) {
                     break;
                 }

@@ -64,25 +64,25 @@ final class SoundCopies {
      *
      * @param stored its size without holes
      */
-    void read(CopyLocation place, long size, long stored) {
+    void countRead(CopyLocation location, long size, long stored) {
         copies++;
         sizeBytes += size;
         storedBytes += stored;
-        note(place, new ReadTimes.Times(clock.wallTime().seconds(), 0));
+        note(location, new ReadTimes.Times(clock.wallTime().seconds(), 0));
     }
 
     /** Counts a copy that was not read, but still has the length and the checksum with which it was written. */
-    void compared(CopyLocation place) {
+    void countCompared(CopyLocation location) {
         cold++;
         // A tape store keeps one date per cartridge instead of one per copy.
         if (!store.layout().needsDrives()) {
-            note(place, new ReadTimes.Times(0, clock.wallTime().seconds()));
+            note(location, new ReadTimes.Times(0, clock.wallTime().seconds()));
         }
     }
 
-    private void note(CopyLocation place, ReadTimes.Times when) {
+    private void note(CopyLocation location, ReadTimes.Times when) {
         if (notesTimes) {
-            times.add(place, when);
+            times.add(location, when);
             if (times.unwritten() >= MAX_UNWRITTEN) {
                 writeTimes();
             }
@@ -104,7 +104,7 @@ final class SoundCopies {
         if (GivenSum.differs(attribute, record)) {
             wrongSums++;
             log.problem(volume.name(record.object().ino()) + ": "
-                    + GivenSum.whyNot(GivenSum.of(attribute), record.sha256()));
+                    + GivenSum.whyRejected(GivenSum.of(attribute), record.sha256()));
         }
     }
 

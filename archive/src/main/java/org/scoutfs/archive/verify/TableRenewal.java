@@ -45,16 +45,16 @@ final class TableRenewal {
     }
 
     /** Returns whether the table of an object outside a pack must be renewed. May be called from any thread. */
-    boolean isStale(CopyLocation place) throws IOException {
-        return !place.isInPack() && findStale(place) != null;
+    boolean isStale(CopyLocation location) throws IOException {
+        return !location.isInPack() && findStale(location) != null;
     }
 
     /** Runs the read of an open object, and renews the object's table if the read succeeds and the table is stale. */
-    <T> T read(CopyLocation place, StoredObject object, Reading<T> reading) throws IOException {
-        ObjectStorage.Info stale = place.isInPack() ? null : findStale(place);
+    <T> T read(CopyLocation location, StoredObject object, Reading<T> reading) throws IOException {
+        ObjectStorage.Info stale = location.isInPack() ? null : findStale(location);
         T result = reading.run();
-        if (place.isInPack()) {
-            readInPack(place);
+        if (location.isInPack()) {
+            afterReadInPack(location);
         } else if (stale != null) {
             try {
                 store.tables().renew(stale, object);
@@ -69,15 +69,15 @@ final class TableRenewal {
      * Renews a pack's table, if necessary, after a group of its copies was read. A pack that has shown damage keeps its
      * table.
      */
-    void readTogether(SmallObjects group, List<SmallObjects.Contents> sound) throws IOException {
-        if (sound.size() == group.places().size()) {
-            readInPack(group.places().getFirst());
+    void afterGroupRead(SmallObjects group, List<SmallObjects.Contents> sound) throws IOException {
+        if (sound.size() == group.locations().size()) {
+            afterReadInPack(group.locations().getFirst());
         }
     }
 
     /** Renews a pack's table, if necessary, after one of its copies was read. */
-    void readInPack(CopyLocation place) throws IOException {
-        ObjectStorage.Info stale = knownPacks.add(place.object()) ? findStale(place) : null;
+    void afterReadInPack(CopyLocation location) throws IOException {
+        ObjectStorage.Info stale = knownPacks.add(location.object()) ? findStale(location) : null;
         if (knownPacks.size() > MAX_KNOWN_PACKS) {
             knownPacks.removeFirst();
         }
@@ -92,9 +92,9 @@ final class TableRenewal {
         }
     }
 
-    private ObjectStorage.@Nullable Info findStale(CopyLocation place) throws IOException {
+    private ObjectStorage.@Nullable Info findStale(CopyLocation location) throws IOException {
         try {
-            return writes ? store.tables().findStale(place, repair) : null;
+            return writes ? store.tables().findStale(location, repair) : null;
         } catch (IOException e) {
             store.checkPresent();
             return null;
@@ -111,7 +111,7 @@ final class TableRenewal {
      * Counts a copy that stays unread because its object was rewritten. Only the first one is logged, because a whole
      * bucket may have been moved.
      */
-    void leftUnverified(ObjectException why) {
+    void countUnverified(ObjectException why) {
         if (rewritten++ == 0) {
             log.plain(String.valueOf(why.getMessage()));
         }

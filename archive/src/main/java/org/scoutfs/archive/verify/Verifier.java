@@ -86,7 +86,7 @@ public final class Verifier {
      * The files that a repair verifies again after it has searched all packs for their copies; null during that second
      * pass.
      */
-    private @Nullable InodeSet unplaced = new InodeSet();
+    private @Nullable InodeSet notFound = new InodeSet();
 
     /** The files for which the store has damage notes. */
     private final Set<Long> noted;
@@ -276,14 +276,14 @@ public final class Verifier {
             ObjectSearch.Found<CurrentCopy> found = search(copies);
             found.lost().forEach(one -> done.add(one.copy().ino()));
             for (ObjectSearch.Lost<CurrentCopy> one : found.rewritten()) {
-                tables.leftUnverified(one.why());
+                tables.countUnverified(one.why());
                 done.add(one.copy().ino());
             }
             for (CurrentCopy copy : found.cold()) {
                 if (noted.contains(copy.ino()) || present.isSuspect(copy.place())) {
                     continue;
                 }
-                sound.compared(copy.place());
+                sound.countCompared(copy.place());
                 sound.compareGivenSum(copy.file().attribute(FileFacts.GIVEN_SUM), copy.record());
                 done.add(copy.ino());
             }
@@ -307,9 +307,9 @@ public final class Verifier {
                 continue;
             }
             if (copy.place().isInPack()) {
-                tables.readInPack(copy.place());
+                tables.afterReadInPack(copy.place());
             }
-            sound.read(copy.place(), copy.record().size(), copy.record().size());
+            sound.countRead(copy.place(), copy.record().size(), copy.record().size());
             sound.compareGivenSum(copy.file().attribute(FileFacts.GIVEN_SUM), copy.record());
         }
         sound.showProgress(0);
@@ -324,7 +324,7 @@ public final class Verifier {
                 new Ahead<>(link(), new ListAhead<>(groups, SmallObjects::bytes, group -> group.read(store)))) {
             for (int i = 0; i < groups.size(); i++) {
                 List<SmallObjects.Contents> read = ahead.take(i);
-                noteTogether(groups.get(i), read == null ? groups.get(i).read(store) : read, current, done);
+                checkGroup(groups.get(i), read == null ? groups.get(i).read(store) : read, current, done);
             }
         }
         verifyEach(
@@ -367,14 +367,14 @@ public final class Verifier {
         }
     }
 
-    private void noteTogether(
+    private void checkGroup(
             SmallObjects group, List<SmallObjects.Contents> read, Map<Long, CurrentCopy> current, Set<Long> done)
             throws FsException, IOException {
         List<ArchiveRecord> completed = new ArrayList<>();
-        tables.readTogether(group, read);
+        tables.afterGroupRead(group, read);
         for (SmallObjects.Contents contents : read) {
-            CurrentCopy copy =
-                    Objects.requireNonNull(current.get(contents.place().name().ino()));
+            CurrentCopy copy = Objects.requireNonNull(
+                    current.get(contents.location().name().ino()));
             ArchiveRecord record = copy.record();
             String sum = ContentsSum.of(MemorySegment.ofArray(contents.bytes()));
             if (record.sha256().isEmpty() || record.sha256().equals(sum)) {
@@ -382,7 +382,7 @@ public final class Verifier {
                 if (record.sha256().isEmpty()) {
                     completed.add(complete);
                 }
-                sound.read(copy.place(), contents.bytes().length, contents.bytes().length);
+                sound.countRead(copy.place(), contents.bytes().length, contents.bytes().length);
                 sound.compareGivenSum(copy.file().attribute(FileFacts.GIVEN_SUM), complete);
                 removeNote(copy.ino());
                 done.add(copy.ino());
@@ -443,7 +443,7 @@ public final class Verifier {
         verifyAdded();
         writeTimes();
         run.awaitCold();
-        verifyUnplaced();
+        verifyAfterPackSearch();
         waiting = false;
         writeTimes();
         if (verifiesEarlier) {
@@ -457,9 +457,9 @@ public final class Verifier {
      * Rebuilds the move lists, and verifies the postponed files again. A file whose copy is still not found is repaired
      * like any other.
      */
-    private void verifyUnplaced() throws FsException, IOException, InterruptedException {
-        InodeSet inos = Objects.requireNonNull(unplaced);
-        unplaced = null;
+    private void verifyAfterPackSearch() throws FsException, IOException, InterruptedException {
+        InodeSet inos = Objects.requireNonNull(notFound);
+        notFound = null;
         try {
             moves.rebuild();
             for (long ino = inos.next(0); ino != 0; ino = ino == -1 ? 0 : inos.next(ino + 1)) {
@@ -468,14 +468,14 @@ public final class Verifier {
             verifyAdded();
             run.awaitCold();
         } finally {
-            unplaced = new InodeSet();
+            notFound = new InodeSet();
         }
     }
 
     /** Postpones a file until {@link #finish} and returns true, if a repair may find its copy in another pack. */
-    private boolean seeksInPacks(@Nullable ArchiveRecord record) throws IOException {
-        InodeSet inos = unplaced;
-        if (repairer == null || inos == null || record == null || !moves.add(record.place())) {
+    private boolean postponeForPackSearch(@Nullable ArchiveRecord record) throws IOException {
+        InodeSet inos = notFound;
+        if (repairer == null || inos == null || record == null || !moves.add(record.location())) {
             return false;
         }
         boolean _ = inos.add(record.object().ino());
@@ -512,9 +512,9 @@ public final class Verifier {
                 }
                 return;
             }
-            OfflineContents contents = sources.released(ino, file, state);
+            OfflineContents contents = sources.releasedContents(ino, file, state);
             boolean recorded = record != null && (record.version() == contents.version() || contents.grewSince(record));
-            if (!recorded && isExcluded(ino) && isElsewhere(ino)) {
+            if (!recorded && isExcluded(ino) && isInUsableStore(ino)) {
                 excluded++;
                 return;
             }
@@ -524,7 +524,7 @@ public final class Verifier {
             // A missing copy is no damage here: the agents have yet to copy released files to a new store, and copy
             // nothing to a retiring one.
             boolean copiesNow = repairer != null && !needsDrives;
-            if (!recorded && !copiesNow && stores.settings().store(store.id()) != null && isElsewhere(ino)) {
+            if (!recorded && !copiesNow && stores.settings().store(store.id()) != null && isInUsableStore(ino)) {
                 unarchived++;
                 return;
             }
@@ -532,11 +532,11 @@ public final class Verifier {
                 if (lost != null && lost.copy().record().equals(record)) {
                     throw lost.why();
                 }
-                CopyLocation place = sources.find(ino, file, contents, store);
+                CopyLocation location = sources.find(ino, file, contents, store);
                 if (!present.readOrCompare(
                         file,
-                        place,
-                        record != null && record.place().equals(place) ? record : null,
+                        location,
+                        record != null && record.location().equals(location) ? record : null,
                         current,
                         readEarly)) {
                     return;
@@ -544,10 +544,10 @@ public final class Verifier {
             } catch (ColdObjectException e) {
                 throw e;
             } catch (RewrittenObjectException e) {
-                tables.leftUnverified(e);
+                tables.countUnverified(e);
                 return;
             } catch (ObjectException e) {
-                if (seeksInPacks(record)) {
+                if (postponeForPackSearch(record)) {
                     return;
                 }
                 if (record != null && Ownership.isOwner(volume, store)) {
@@ -582,7 +582,7 @@ public final class Verifier {
     }
 
     /** Returns whether a store that the volume still uses has the contents of a released file. */
-    private boolean isElsewhere(long ino) throws FsException {
+    private boolean isInUsableStore(long ino) throws FsException {
         Set<Long> usable = stores.settings().ids(KnownStore.State::isUsable);
         stores.all().forEach(open -> usable.add(open.id()));
         return facts(List.of(ino)).stream()

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * waits for the agent. So another thread closes the file, and the caller continues if that takes long. Thread-safe.
  */
 final class Closes {
-    private static final Pattern RELEASE = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
+    private static final Pattern KERNEL_VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
     private static final long WAIT_MS = 200;
 
     /** The instance for this host, or null if its kernel does not need one. */
@@ -33,7 +33,7 @@ final class Closes {
     private final Map<Long, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
 
     static boolean areNeededOn(String kernel) {
-        Matcher version = RELEASE.matcher(kernel);
+        Matcher version = KERNEL_VERSION.matcher(kernel);
         return version.lookingAt()
                 && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2)) < 5016;
     }

@@ -49,7 +49,7 @@ final class FileBatches {
         this.mount = mount;
     }
 
-    /** Reads many small files at once, for {@link Volume#small}. */
+    /** Reads many small files at once, for {@link Volume#readSmall}. */
     List<SmallFile> read(List<Long> inos, String attribute) {
         List<SmallFile> small = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
@@ -153,7 +153,7 @@ final class FileBatches {
     /** Syncs the mount, for {@link Volume#sync}. Returns false if the caller has to sync in another way. */
     boolean sync() throws FsException {
         try {
-            return knows(BulkOrder.SYNC) && mount.bulk(BulkOrder.SYNC, MemorySegment.NULL, MemorySegment.NULL) == 0;
+            return supports(BulkOrder.SYNC) && mount.bulk(BulkOrder.SYNC, MemorySegment.NULL, MemorySegment.NULL) == 0;
         } catch (FsException e) {
             if (IoctlFile.UNKNOWN.contains(e.errno())) {
                 unknown.add(BulkOrder.SYNC);
@@ -181,7 +181,7 @@ final class FileBatches {
     }
 
     /** Whether the mount may support a kind of batch call. False once it has rejected that kind as unknown. */
-    boolean knows(BulkOrder order) {
+    boolean supports(BulkOrder order) {
         return !unknown.contains(order);
     }
 
@@ -191,7 +191,7 @@ final class FileBatches {
      * @return the length of the answer; -1 if the call is unsupported or failed
      */
     int send(BulkOrder order, MemorySegment request, MemorySegment answer) {
-        if (!knows(order)) {
+        if (!supports(order)) {
             return -1;
         }
         try {

@@ -85,7 +85,7 @@ final class MountedIndexes implements VolumeIndexes {
      */
     private int factsTogether(List<Long> inos, boolean withLinks, Failed failed, List<FileFacts> into)
             throws FsException {
-        if (!batches.knows(BulkOrder.FILE_FACTS)) {
+        if (!batches.supports(BulkOrder.FILE_FACTS)) {
             return 0;
         }
         try (Arena arena = Arena.ofConfined()) {
@@ -243,7 +243,7 @@ final class MountedIndexes implements VolumeIndexes {
      */
     private FsException cannotCount(long ino) {
         String what = "inode " + ino + ", a symbolic link or special file,";
-        return batches.knows(BulkOrder.CHANGE_ATTRIBUTES)
+        return batches.supports(BulkOrder.CHANGE_ATTRIBUTES)
                 ? new FsException(Errno.EAGAIN, what + " could not be counted")
                 : new FsException(
                         Errno.EOPNOTSUPP,

@@ -180,7 +180,7 @@ public final class MountedVolume implements Volume {
     }
 
     @Override
-    public List<SmallFile> small(List<Long> inos, String record) {
+    public List<SmallFile> readSmall(List<Long> inos, String record) {
         return batches.read(inos, record);
     }
 

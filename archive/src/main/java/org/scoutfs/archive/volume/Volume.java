@@ -87,7 +87,7 @@ public interface Volume extends AutoCloseable {
      *
      * @param record the name of the attribute to read with each file
      */
-    default List<SmallFile> small(List<Long> inos, String record) throws FsException {
+    default List<SmallFile> readSmall(List<Long> inos, String record) throws FsException {
         return List.of();
     }
 

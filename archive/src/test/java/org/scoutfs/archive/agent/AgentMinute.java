@@ -106,7 +106,7 @@ public final class AgentMinute {
                     volume.space();
                 }
                 if (ms == 0) {
-                    catalog.turn(() -> work.pass(true), () -> false);
+                    catalog.addState(() -> work.pass(true), () -> false);
                 }
                 if (ms % STATUS_MS == 0) {
                     report.save();

@@ -174,7 +174,7 @@ class CatalogKeeperTest {
             lost.change(50);
             assertThat(keeper.update()).isNotNull();
         }
-        CatalogState renewed = catalog.renew(early);
+        CatalogState renewed = catalog.republish(early);
         assertThat(catalog.latest()).isEqualTo(renewed);
         check(made);
         // it may have come further than the lost one ever did

@@ -24,7 +24,7 @@ class MergeRuleTest {
             long bytes = 30_000L << random.nextInt(seed == 1 ? 1 : 12);
             newestFirst.addFirst(new Segment(0, bytes, 0, 0));
             added += bytes;
-            int due = RULE.due(newestFirst);
+            int due = RULE.segmentsToMerge(newestFirst);
             if (due > 0) {
                 List<Segment> some = newestFirst.subList(0, due);
                 long sum = some.stream().mapToLong(Segment::bytes).sum();

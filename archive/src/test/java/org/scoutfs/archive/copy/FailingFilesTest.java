@@ -77,11 +77,11 @@ class FailingFilesTest {
         assertThat(f.archiver(store).pass(false)).isEqualTo(count);
         assertThat(f.isArchived(good)).isTrue();
         assertThat(store.position().again()).hasSize(PendingFiles.MAX_FAILED);
-        assertThat(store.position().left()).isEqualTo(count);
+        assertThat(store.position().unarchivedFiles()).isEqualTo(count);
 
         f.volume.meanwhile = (_, _) -> {};
         assertThat(f.archiver(store).pass(false)).isZero();
-        assertThat(store.position().left()).isZero();
+        assertThat(store.position().unarchivedFiles()).isZero();
         assertThat(bad).allMatch(ino -> f.volume.inode(ino).record(store.recordName()) != null);
     }
 

@@ -16,16 +16,16 @@ class PendingFilesTest {
         }
         assertThat(pending.retryFailed(99, false)).isTrue();
 
-        pending.hurry();
+        pending.expedite();
         assertThat(pending.due()).isEmpty();
 
         clock.pass(11);
-        pending.hurry();
+        pending.expedite();
         List<Long> first = pending.due();
         assertThat(first).hasSize(16);
 
         first.forEach(ino -> assertThat(pending.retryFailed(ino, true)).isTrue());
-        pending.hurry();
+        pending.expedite();
         assertThat(pending.due()).hasSize(4).doesNotContainAnyElementsOf(first).doesNotContain(99L);
     }
 }

@@ -57,13 +57,13 @@ class FullStoreTest {
         make(version);
         assertThat(f.run(0, 0, false).bytes()).isGreaterThan(PruneFixture.LARGE);
         assertThat(f.output()).contains("the store is full, so prune gave up");
-        for (CopyLocation place : present) {
-            assertThat(f.contents(place)).isNotEmpty();
+        for (CopyLocation location : present) {
+            assertThat(f.contents(location)).isNotEmpty();
         }
         f.pass(2 * PruneFixture.DAY);
         f.run(0, 0, false);
-        for (CopyLocation place : removed) {
-            assertThatThrownBy(() -> f.contents(place))
+        for (CopyLocation location : removed) {
+            assertThatThrownBy(() -> f.contents(location))
                     .isInstanceOf(GivenUpObjectException.class)
                     .hasMessageContaining("to make room");
         }

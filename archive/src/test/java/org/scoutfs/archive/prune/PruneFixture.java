@@ -165,7 +165,7 @@ final class PruneFixture {
     }
 
     CopyLocation place(long ino) throws IOException {
-        return agent.record(ino).place();
+        return agent.record(ino).location();
     }
 
     Path path(String object) {
@@ -184,8 +184,8 @@ final class PruneFixture {
     }
 
     /** Reading verifies the digest. */
-    byte[] contents(CopyLocation place) throws IOException {
-        try (StoredObject object = store.open(place)) {
+    byte[] contents(CopyLocation location) throws IOException {
+        try (StoredObject object = store.open(location)) {
             byte[] bytes = new byte[(int) object.size()];
             object.readPart(0, MemorySegment.ofArray(bytes));
             return bytes;
@@ -202,7 +202,7 @@ final class PruneFixture {
                 if (record.kind() == CatalogRecord.Kind.INODE) {
                     ArchiveRecord archived = ArchiveRecord.of(record.ino(), CatalogInode.decode(record.value()), store);
                     if (archived != null) {
-                        assertThat(contents(archived.place())).hasSize((int) archived.size());
+                        assertThat(contents(archived.location())).hasSize((int) archived.size());
                     }
                 }
             });

@@ -99,7 +99,7 @@ class RepackTest {
         assertThat(f.store.version()).isEqualTo(3);
         assertThat(f.output()).contains("the agent old is of an earlier release");
         f.pass(DAY);
-        f.store.statuses().save("new", AgentStatuses.KNOWS + " 4\n");
+        f.store.statuses().save("new", AgentStatuses.STORE_VERSION_LINE + " 4\n");
         assertThat(f.prune().moved()).isEqualTo(4);
     }
 

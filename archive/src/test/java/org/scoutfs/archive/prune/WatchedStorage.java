@@ -105,7 +105,7 @@ final class WatchedStorage implements ObjectStorage {
     }
 
     @Override
-    public String keepsDeleted() {
+    public String whyDeleteFreesNothing() {
         return keepsDeleted;
     }
 

@@ -128,7 +128,7 @@ class HistoryTest {
         long kept = f.volume.create(bytes(3, 2 << 20));
         f.archiver().pass(false);
         for (long ino : List.of(released, online)) {
-            Files.delete(TestStores.path(store, f.record(ino).place()));
+            Files.delete(TestStores.path(store, f.record(ino).location()));
         }
         ArchiveRecord before = f.record(kept);
         goBackTo(Map.of());
@@ -136,7 +136,7 @@ class HistoryTest {
         History history = begun("the volume went back to a snapshot, or was restored");
         new Archiver(f.staging(), store, history, new CopyOptions(0, true, 1), new SameThread()).pass(false);
 
-        assertThat(TestStores.path(store, f.record(online).place())).exists();
+        assertThat(TestStores.path(store, f.record(online).location())).exists();
         assertThat(store.damage().inos()).containsExactly(released);
         assertThat(f.record(kept)).isEqualTo(before);
     }
@@ -155,7 +155,7 @@ class HistoryTest {
 
         assertThat(f.record(ino).object()).isNotEqualTo(before.object());
         for (ArchiveRecord record : List.of(before, f.record(ino))) {
-            try (StoredObject object = store.open(record.place())) {
+            try (StoredObject object = store.open(record.location())) {
                 assertThat(object.size()).isEqualTo(2 << 20);
             }
         }

@@ -82,7 +82,9 @@ class ReleaseUnderPressureTest {
             assertThat(offline(ino)).containsExactly(new VolumeFile.Range(0, PART));
 
             Path object = f.path(A)
-                    .resolve(ArchiveRecord.of(v.facts(ino), f.store(A)).place().object());
+                    .resolve(ArchiveRecord.of(v.facts(ino), f.store(A))
+                            .location()
+                            .object());
             byte[] bytes = Files.readAllBytes(object);
             bytes[PART + 9] ^= 1;
             Files.write(object, bytes);

@@ -54,7 +54,7 @@ class SafeReleaseTest {
     }
 
     private void flipABit(long ino) throws IOException {
-        Path object = TestStores.path(store, f.record(ino).place());
+        Path object = TestStores.path(store, f.record(ino).location());
         byte[] all = Files.readAllBytes(object);
         all[100] ^= 1;
         Files.write(object, all);
@@ -88,7 +88,7 @@ class SafeReleaseTest {
         long ino = archived(5000);
         flipABit(ino);
         f.verifier(store, List.of(store), true).verify(ino);
-        assertThat(f.record(ino).place().in().isInPack()).isFalse();
+        assertThat(f.record(ino).location().in().isInPack()).isFalse();
 
         flipABit(ino);
         bucket.cold = _ -> true;
@@ -139,7 +139,7 @@ class SafeReleaseTest {
         assertThat(release(second)).isEqualTo(Releaser.Outcome.REFUSED);
 
         bucket.durable = true;
-        bucket.unreadable = f.record(first).place().object()::equals;
+        bucket.unreadable = f.record(first).location().object()::equals;
         assertThat(releaser(false).walk().releaseInOrder(0, Long.MAX_VALUE)).isEqualTo(3 << 20);
         assertThat(f.log.troubles().of(ArchiveTrouble.RELEASING)).containsExactly(first);
     }

@@ -97,7 +97,7 @@ class VolumeFromStoreTest {
                 if (record != null) {
                     assertThat(record.covers(file.state())).isTrue();
                     records.add(Long.toString(store.id()));
-                    try (StoredObject object = store.open(record.place())) {
+                    try (StoredObject object = store.open(record.location())) {
                         MemorySegment part = object.readPart(0, MemorySegment.ofArray(new byte[100]));
                         contents = new String(part.toArray(ValueLayout.JAVA_BYTE), UTF_8);
                     }
@@ -180,8 +180,8 @@ class VolumeFromStoreTest {
         Node interim = states.create("/interim", "torn");
         Files.delete(TestStores.path(one, interim.interim(one)));
         Node noted = states.create("/noted", "flipped");
-        CopyLocation place = noted.archive(one);
-        one.damage().add(new DamageNotes.Note(noted.ino, place.toString(), "a bit has flipped"));
+        CopyLocation location = noted.archive(one);
+        one.damage().add(new DamageNotes.Note(noted.ino, location.toString(), "a bit has flipped"));
         states.publish();
 
         restore(states.stores, "missing", "interim", "noted");
@@ -268,7 +268,7 @@ class VolumeFromStoreTest {
         states.create("/saved", "of a later time").archive(one);
         states.publish();
         try (Host host = Host.system()) {
-            Handover.toRestored(host, one, early, 78);
+            Handover.giveToRestored(host, one, early, 78);
         }
 
         restore(List.of(one), "saved");

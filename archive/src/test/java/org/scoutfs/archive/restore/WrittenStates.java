@@ -93,13 +93,13 @@ public final class WrittenStates {
             try (ObjectWriter writer =
                     store.write(new FileVersion(ino, item.dataVersion(), item.size(), 0, item.mtime()))) {
                 for (int at = 0; at < contents.length; at += ArchiveStore.PART_BYTES) {
-                    writer.part(MemorySegment.ofArray(contents)
+                    writer.addPart(MemorySegment.ofArray(contents)
                             .asSlice(at, Math.min(ArchiveStore.PART_BYTES, contents.length - at)));
                 }
-                CopyLocation place = writer.finish();
-                xattrs.put(attribute, new ArchiveRecord(store.id(), place, item.size(), item.mtime(), TIME).text());
+                CopyLocation location = writer.finish();
+                xattrs.put(attribute, new ArchiveRecord(store.id(), location, item.size(), item.mtime(), TIME).text());
                 touch();
-                return place;
+                return location;
             }
         }
     }

@@ -166,7 +166,7 @@ class RetirementTest {
             v.stop();
             Path object = f.path(A)
                     .resolve(ArchiveRecord.of(v.facts(damaged), f.store(A))
-                            .place()
+                            .location()
                             .object());
             byte[] bytes = Files.readAllBytes(object);
             Files.write(object, new byte[bytes.length]);
@@ -203,7 +203,7 @@ class RetirementTest {
             for (long file : files) {
                 Path object = f.path(heir)
                         .resolve(ArchiveRecord.of(v.facts(file), f.store(heir))
-                                .place()
+                                .location()
                                 .object());
                 byte[] bytes = Files.readAllBytes(object);
                 bytes[50] ^= 1;
@@ -230,7 +230,9 @@ class RetirementTest {
             long file = v.create("/removed", 2 << 20);
             v.awaitCopies(file, A);
             Path object = f.path(A)
-                    .resolve(ArchiveRecord.of(v.facts(file), f.store(A)).place().object());
+                    .resolve(ArchiveRecord.of(v.facts(file), f.store(A))
+                            .location()
+                            .object());
             f.awaitState(B);
             v.stop();
             v.vfs.unlink(CALLER, Vfs.ROOT_INO, RuledVolume.name("/removed"));
@@ -274,7 +276,9 @@ class RetirementTest {
             f.add(A, B);
             f.store(A)
                     .statuses()
-                    .save("earlier", "time " + v.now() + "\narchives false\n" + AgentStatuses.KNOWS + " 4\n");
+                    .save(
+                            "earlier",
+                            "time " + v.now() + "\narchives false\n" + AgentStatuses.STORE_VERSION_LINE + " 4\n");
 
             assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("earlier release");
             assertThat(state(A)).isEqualTo(KnownStore.State.ACTIVE);

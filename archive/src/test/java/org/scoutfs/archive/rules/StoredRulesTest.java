@@ -62,7 +62,7 @@ class StoredRulesTest {
             directory = directory.below(step);
         }
         FileStat file = new FileStat(0100644, uid, 0, 0, Timespec.ZERO, Timespec.ZERO, 1, size, 9, 0, 0, project);
-        return rules.get(rules.first(file, directory, steps.getLast()));
+        return rules.get(rules.firstMatch(file, directory, steps.getLast()));
     }
 
     @ParameterizedTest

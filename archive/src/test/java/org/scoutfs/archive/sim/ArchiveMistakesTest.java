@@ -115,7 +115,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         9,
                         "prune keeps a pack that it has written anew",
-                        "prune/PackShrinker.finish",
+                        "prune/PackShrinker.shrinkQueued",
                         "add",
                         "after prune|larger",
                         Feature.PRUNE),

@@ -405,7 +405,7 @@ final class Calm {
             for (SimulatedStore store : world.stores) {
                 ArchiveRecord record = life.cluster.call(() -> life.record(file, store));
                 largest = Math.max(largest, record == null ? 0 : store.objectBytes(record));
-                inPack |= record != null && SmallObjects.isGrouped(record.place());
+                inPack |= record != null && SmallObjects.isGrouped(record.location());
             }
             packed += inPack && isOffline(file) ? 1 : 0;
             // the table of a large object is read with the 64 KiB before it

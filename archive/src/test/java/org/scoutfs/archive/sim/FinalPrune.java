@@ -88,7 +88,7 @@ final class FinalPrune {
         for (ArchiveRecord record : needed) {
             CopyLocation.Part part = store.part(record);
             living.merge(
-                    part == null ? record.place().object() : part.object(),
+                    part == null ? record.location().object() : part.object(),
                     store.objectBytes(record) + OBJECT_BYTES,
                     Long::sum);
         }
@@ -124,7 +124,7 @@ final class FinalPrune {
             if (large != null
                     ? inos.contains(large.ino())
                     : PackIndex.read(store.objects, store.objects.info(name)).stream()
-                            .anyMatch(place -> inos.contains(place.name().ino()))) {
+                            .anyMatch(location -> inos.contains(location.name().ino()))) {
                 objects.add(name);
             }
         }

@@ -20,7 +20,7 @@ import org.scoutfs.vfs.Vfs;
  * writing has to work again when the cause is gone.
  */
 final class HopelessWait {
-    private static final long WAIT_NANOS = SECONDS.toNanos(Setting.SPACE_WAIT.unset());
+    private static final long WAIT_NANOS = SECONDS.toNanos(Setting.SPACE_WAIT.defaultValue());
 
     /** The agent may release its last files first, and a store that hangs counts as down only after a while. */
     private static final long MAX_WAIT_NANOS = WAIT_NANOS + SECONDS.toNanos(45);

@@ -95,9 +95,9 @@ final class LaterFilesCheck {
                         inode -> versions.put(inode.ino(), inode.stored().item().dataVersion()));
         TapeData data = store.data();
         for (Address origin : store.pieces.keySet()) {
-            TarFile archive = data.archive(origin);
+            TarFile tarFile = data.tarFile(origin);
             List<TapePiece> pieces = data.pieces(origin);
-            if (archive != null && !pieces.isEmpty() && archive.written().seconds() > state.unixSeconds()) {
+            if (tarFile != null && !pieces.isEmpty() && tarFile.written().seconds() > state.unixSeconds()) {
                 SourceFile file = pieces.getFirst().member().file();
                 world.require(
                         versions.getOrDefault(file.inode(), -1L) >= file.dataVersion(),

@@ -129,7 +129,7 @@ final class Restore {
                 ArchiveSettings.change(
                         volume, stores.clock(), present -> present.stores().isEmpty() ? stores.settings() : present);
                 for (ArchiveStore store : drill ? List.<ArchiveStore>of() : stores.all()) {
-                    Handover.toRestored(process.host(), store, state, life.fsid);
+                    Handover.giveToRestored(process.host(), store, state, life.fsid);
                 }
             }
         }));

@@ -293,19 +293,19 @@ sealed class SimulatedStore permits TapeStore {
     /** Null if the copy is damaged or missing. */
     @Nullable
     SparseBytes read(ArchiveRecord record) throws IOException {
-        if (!copies.containsKey(record.place())) {
+        if (!copies.containsKey(record.location())) {
             // a new one, since an open store remembers where objects have moved
-            try (StoredObject object = open(ArchiveStore.open(objects, _ -> objects, 0), record.place())) {
-                copies.put(record.place(), SparseBytes.read(object));
+            try (StoredObject object = open(ArchiveStore.open(objects, _ -> objects, 0), record.location())) {
+                copies.put(record.location(), SparseBytes.read(object));
             } catch (DamagedObjectException e) {
                 return null;
             }
         }
-        return copies.get(record.place());
+        return copies.get(record.location());
     }
 
-    StoredObject open(ArchiveStore store, CopyLocation place) throws IOException {
-        return store.open(place);
+    StoredObject open(ArchiveStore store, CopyLocation location) throws IOException {
+        return store.open(location);
     }
 
     void forgetCopies() {
@@ -314,12 +314,12 @@ sealed class SimulatedStore permits TapeStore {
 
     /** About how long a copy is in the store. */
     long objectBytes(ArchiveRecord record) {
-        return record.place().in() == null ? 0 : record.place().in().bytes();
+        return record.location().in() == null ? 0 : record.location().in().bytes();
     }
 
     /** Where a copy is now; null in a store of version 1, and if it is missing. */
     CopyLocation.@Nullable Part part(ArchiveRecord record) throws IOException {
-        CopyLocation.Part part = record.place().in();
+        CopyLocation.Part part = record.location().in();
         while (part != null && objects.info(part.object()) == null) {
             part = direct.moved().read(part.object()).get(part.offset());
         }
@@ -345,7 +345,7 @@ sealed class SimulatedStore permits TapeStore {
     /** Changes a byte of a sound copy, or removes its object. */
     void damage(ArchiveRecord record) throws IOException {
         CopyLocation.Part part = part(record);
-        String object = part == null ? record.place().object() : part.object();
+        String object = part == null ? record.location().object() : part.object();
         if ((part == null || !part.isInPack()) && world.oneIn(3)) {
             objects.delete(List.of(object));
         } else {
@@ -358,7 +358,7 @@ sealed class SimulatedStore permits TapeStore {
         damagedIn.put(record.object(), object);
         countAsDamaged(record);
         world.count(Event.COPY_DAMAGED);
-        world.note(name + " " + record.place());
+        world.note(name + " " + record.location());
     }
 
     void countAsDamaged(ArchiveRecord record) {

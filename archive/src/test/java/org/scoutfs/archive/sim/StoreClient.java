@@ -234,7 +234,7 @@ final class StoreClient implements ObjectStorage {
     }
 
     @Override
-    public String keepsDeleted() {
+    public String whyDeleteFreesNothing() {
         return store.versioned ? "it keeps versions of deleted objects: expire them with a lifecycle rule" : "";
     }
 

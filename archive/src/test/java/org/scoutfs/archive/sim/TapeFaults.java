@@ -79,7 +79,7 @@ final class TapeFaults {
         if (world.oneIn(2)) {
             await(store, Repack.KIND, List.of(anyCartridge().barcode()));
         }
-        await(store, RebuildJob.KIND, new Scope(List.of(), true).words());
+        await(store, RebuildJob.KIND, new Scope(List.of(), true).toArguments());
     }
 
     private void await(TapeStore store, String kind, List<String> arguments) {

@@ -77,7 +77,7 @@ final class TapeRebuild {
                 }
             }
             StoredTree.checkAll(world, store);
-            if (store.objects.info(NewStore.MARK) == null) {
+            if (store.objects.info(NewStore.HEADER) == null) {
                 leaveOut(store, command);
             }
             store.momentOnTape = 0;

@@ -141,8 +141,8 @@ final class TapeStore extends SimulatedStore {
         if (objects.info(object) == null) {
             return;
         }
-        if (object.startsWith(TapeData.ARCHIVES)) {
-            indexed(Address.parse(object.substring(TapeData.ARCHIVES.length()) + "@0"));
+        if (object.startsWith(TapeData.INDEX_PREFIX)) {
+            indexed(Address.parse(object.substring(TapeData.INDEX_PREFIX.length()) + "@0"));
         } else if (object.startsWith("tape/retired/")) {
             world.count(Event.CARTRIDGE_RETIRED);
         } else if (object.startsWith(RECORDS)) {
@@ -166,9 +166,9 @@ final class TapeStore extends SimulatedStore {
                 cartridge == null || cartridge.isOnTape(at.fileNumber()),
                 "%s gets the index of %s, which no drive has confirmed",
                 this,
-                at.archive());
-        TarFile archive = data().archive(at);
-        for (Member member : archive.members()) {
+                at.tarFileName());
+        TarFile tarFile = data().tarFile(at);
+        for (Member member : tarFile.members()) {
             Address address = new Address(at.barcode(), at.labelling(), at.fileNumber(), member.offset());
             Address origin = Objects.requireNonNullElse(member.origin(), address);
             if (member.isVoid()) {
@@ -178,7 +178,7 @@ final class TapeStore extends SimulatedStore {
                     requireReason(origin, member);
                 }
                 pieces.computeIfAbsent(origin, _ -> new LinkedHashSet<>())
-                        .add(new TapePiece(address, archive.place(), member));
+                        .add(new TapePiece(address, tarFile.location(), member));
                 if (member.piece() == 0 && member.origin() != null) {
                     world.count(Event.PIECE_REPACKED);
                 } else if (member.piece() > 0 && !origin.barcode().equals(at.barcode())) {
@@ -192,9 +192,9 @@ final class TapeStore extends SimulatedStore {
     }
 
     @Override
-    StoredObject open(ArchiveStore store, CopyLocation place) throws IOException {
+    StoredObject open(ArchiveStore store, CopyLocation location) throws IOException {
         try {
-            return TapeStores.open(store, place, (_, _, piece, part, to) -> {
+            return TapeStores.open(store, location, (_, _, piece, part, to) -> {
                 if (!peek(piece, part, to)) {
                     throw new DamagedObjectException(piece.address() + " cannot be read");
                 }
@@ -229,7 +229,7 @@ final class TapeStore extends SimulatedStore {
     List<String> unreadable(ArchiveRecord record) throws IOException {
         MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
         List<String> barcodes = new ArrayList<>();
-        for (TapePiece piece : pieces.get(TapeObject.origin(record.place()))) {
+        for (TapePiece piece : pieces.get(TapeObject.origin(record.location()))) {
             if (data().cartridgeOf(piece.address()) != null
                     && !piece.member().parts().stream().allMatch(part -> peek(piece, part, buffer))) {
                 barcodes.add(piece.address().barcode());
@@ -241,7 +241,7 @@ final class TapeStore extends SimulatedStore {
     /** Any block of an archive that has a piece of the copy, or its filemark, or the label before it. */
     @Override
     void damage(ArchiveRecord record) throws IOException {
-        TapePiece piece = world.any(data().pieces(TapeObject.origin(record.place())));
+        TapePiece piece = world.any(data().pieces(TapeObject.origin(record.location())));
         Address at = piece.address();
         SimulatedCartridge cartridge = room.cartridges.get(at.barcode());
         long block = world.oneIn(3)
@@ -252,13 +252,13 @@ final class TapeStore extends SimulatedStore {
         cartridge.damage(label ? 0 : cartridge.positionOf(at.fileNumber()) + block);
         world.count(Event.BAD_BLOCK);
         if (!label) {
-            damagedArchives.add(at.archive());
+            damagedArchives.add(at.tarFileName());
         }
-        world.note(label ? "the label of " + at.barcode() : "block " + block + " of " + at.archive());
+        world.note(label ? "the label of " + at.barcode() : "block " + block + " of " + at.tarFileName());
         noteDamage(at.barcode(), other -> {
             long from = other.member().offset();
             return !label
-                    && other.address().archive().equals(at.archive())
+                    && other.address().tarFileName().equals(at.tarFileName())
                     && from / settings.blockBytes() <= block
                     && block * settings.blockBytes() < from + other.member().storedBytes();
         });
@@ -304,7 +304,7 @@ final class TapeStore extends SimulatedStore {
             if (damagedArchives.stream().anyMatch(archive -> archive.startsWith(barcode + "/"))) {
                 noteDamage(
                         barcode,
-                        piece -> damagedArchives.contains(piece.address().archive()));
+                        piece -> damagedArchives.contains(piece.address().tarFileName()));
             }
         }
     }
@@ -334,7 +334,7 @@ final class TapeStore extends SimulatedStore {
 
     @Override
     boolean wasDamaged(ArchiveRecord record) {
-        return damaged.contains(TapeObject.origin(record.place())) || super.wasDamaged(record);
+        return damaged.contains(TapeObject.origin(record.location())) || super.wasDamaged(record);
     }
 
     /** A release does not read the tape. */
@@ -362,7 +362,7 @@ final class TapeStore extends SimulatedStore {
 
     /** A file has got the record of a copy. */
     void recorded(ArchiveRecord record) {
-        Address origin = TapeObject.origin(record.place());
+        Address origin = TapeObject.origin(record.location());
         lastCopies.replaceAll((_, copy) ->
                 copy.origin.equals(origin) ? new LastCopy(origin, copy.interruptions, copy.losses, true) : copy);
     }

@@ -140,7 +140,7 @@ final class WatchedVolume {
                 world.require(
                         store.read(record) != null || store.wasDamaged(record),
                         "a record names %s, which no drive has confirmed",
-                        record.place());
+                        record.location());
                 if (!attribute.equals(store.direct().recordName())) {
                     // The file has changed under the writer, so this copy does not count.
                     world.tape.interruptions++;
@@ -183,10 +183,10 @@ final class WatchedVolume {
             if (record == null || record.version() != version) {
                 unsound.put(store, "has the record " + record);
             } else if (store.read(record) != null) {
-                cold |= store.isCold(record.place().object());
+                cold |= store.isCold(record.location().object());
                 store.releasedBytes += store.objectBytes(record);
             } else if (state.offline() == 0 && !mayBeMissed(store, record, openedNanos)) {
-                unsound.put(store, "has a damaged copy " + record.place());
+                unsound.put(store, "has a damaged copy " + record.location());
             }
         }
         List<KnownRules.Verdict> verdicts = world.wishes.recent(ino);

@@ -218,11 +218,11 @@ class DistantStoreTest {
     void aProgramThatReadsLargerFilesInTurnFindsTheNextOnesOnline() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(48, UNPACKED);
-            RecallQueue.Capacity places = new RecallQueue.Capacity(8, 32);
+            RecallQueue.Capacity capacity = new RecallQueue.Capacity(8, 32);
             try (Workers threads =
-                    new Workers("stage", places.threads(f.staging.stores()), f.node.host.threads()::platform)) {
+                    new Workers("stage", capacity.threads(f.staging.stores()), f.node.host.threads()::platform)) {
                 ProgramRecalls recalls =
-                        new ProgramRecalls(new RecallQueue(f.staging, threads, places, RecallLane.NONE), true);
+                        new ProgramRecalls(new RecallQueue(f.staging, threads, capacity, RecallLane.NONE), true);
 
                 assertThat(f.serve(recalls, f.program(1, files.subList(0, 1)))).isEqualTo("done");
                 f.pause(1);
@@ -271,7 +271,7 @@ class DistantStoreTest {
         files.addAll(f.released(2, UNPACKED));
         files.addAll(f.released(1, 2 * PART + 1));
         stage(files);
-        f.store.staged().times().saveOfCommand();
+        f.store.staged().times().saveForCommand();
         f.storage.readBytes.set(0);
         return files;
     }

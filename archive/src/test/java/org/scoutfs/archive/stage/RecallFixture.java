@@ -174,7 +174,7 @@ final class RecallFixture {
     }
 
     CopyLocation place(long ino) throws FsException {
-        return Objects.requireNonNull(ArchiveRecord.of(facts(ino), store)).place();
+        return Objects.requireNonNull(ArchiveRecord.of(facts(ino), store)).location();
     }
 
     @Nullable

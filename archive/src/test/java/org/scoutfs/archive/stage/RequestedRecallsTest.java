@@ -132,10 +132,10 @@ class RequestedRecallsTest {
         f.run(() -> {
             List<Long> files = f.released(10, 100);
             long lost = files.get(4);
-            CopyLocation place = f.place(lost);
+            CopyLocation location = f.place(lost);
             try (RandomAccessFile pack =
-                    new RandomAccessFile(TestStores.path(f.store, place).toFile(), "rw")) {
-                pack.seek(Objects.requireNonNull(place.in()).offset());
+                    new RandomAccessFile(TestStores.path(f.store, location).toFile(), "rw")) {
+                pack.seek(Objects.requireNonNull(location.in()).offset());
                 pack.writeLong(1);
             }
             f.request(ALICE, files);

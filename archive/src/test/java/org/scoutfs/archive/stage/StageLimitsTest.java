@@ -97,12 +97,12 @@ class StageLimitsTest {
         long damaged = f.released(bytes(1, 2 << 20));
         long tooLarge = f.released(bytes(2, 8 * PART));
         List<Long> cold = List.of(f.released(bytes(3, 2 << 20)), f.released(bytes(4, 100)), f.released(bytes(5, 100)));
-        Files.delete(TestStores.path(store, f.record(damaged).place()));
+        Files.delete(TestStores.path(store, f.record(damaged).location()));
         free(7L * PART);
         long start = f.clock.seconds();
         Set<String> objects = new HashSet<>();
         for (long ino : cold) {
-            objects.add(f.record(ino).place().object());
+            objects.add(f.record(ino).location().object());
         }
         bucket.cold = name ->
                 objects.contains(name) && (bucket.ordered.size() < cold.size() || f.clock.seconds() < start + 3600);
@@ -141,7 +141,7 @@ class StageLimitsTest {
         f.archiver(second).pass(false);
         f.archiver(store).pass(false);
         f.release(ino);
-        Files.delete(TestStores.path(store, f.record(ino).place()));
+        Files.delete(TestStores.path(store, f.record(ino).location()));
 
         f.staging(List.of(store, second), false).stageNow(ino);
 

@@ -94,7 +94,7 @@ class ArchiveBacklogTest {
 
         ArchiveBacklog backlog = ArchiveBacklog.of(volume, f.store().position());
 
-        assertThat(backlog.files()).isEqualTo(ArchiveBacklog.MOST);
+        assertThat(backlog.files()).isEqualTo(ArchiveBacklog.MAX_FILES);
         assertThat(backlog.more()).isTrue();
     }
 }

@@ -17,7 +17,7 @@ class LockFileTest {
             assertThat(LockFile.isLocked(file)).isTrue();
             assertThat(LockFile.tryLock(file)).isNull();
 
-            assertThat(LockQuestion.isLocked(file)).as("by the kernel").isTrue();
+            assertThat(LockProbe.isLocked(file)).as("by the kernel").isTrue();
         }
         assertThat(LockFile.isLocked(file)).isFalse();
     }

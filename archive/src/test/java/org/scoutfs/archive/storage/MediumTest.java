@@ -68,7 +68,7 @@ class MediumTest {
     void aLaterIndexServesUnlessTheClockWentBack(long index, long now, boolean synced) throws IOException {
         Instant named = Files.getLastModifiedTime(object).toInstant();
         indexedAt(named.plusSeconds(index).toString());
-        LtfsIndex.cover(object, named.getEpochSecond() + now);
+        LtfsIndex.ensureIndexed(object, named.getEpochSecond() + now);
         assertThat(wasSynced()).isEqualTo(synced);
     }
 

@@ -59,7 +59,7 @@ public final class MemoryKind implements StorageKind {
     public ObjectStorage open(String place, StorageOptions options, Host host) {
         RetriedRequests requests = new RetriedRequests(MemoryKind::classify, host.clock(), host.random());
         Server server = server(place);
-        Leases leases = new Leases(new Locks(server, requests.brief()), host.clock(), host.random());
+        Leases leases = new Leases(new Locks(server, requests.withFewTries()), host.clock(), host.random());
         return new Storage(place, server, requests, leases);
     }
 

@@ -56,8 +56,8 @@ class MinioStorageTest extends ObjectStorageContract {
     void onlyAVersionedBucketKeepsWhatIsDeleted() throws IOException {
         try (ObjectStorage versioned = storage();
                 ObjectStorage plain = client.open("s3://plain/p")) {
-            assertThat(versioned.keepsDeleted()).contains("lifecycle rule");
-            assertThat(plain.keepsDeleted()).isEmpty();
+            assertThat(versioned.whyDeleteFreesNothing()).contains("lifecycle rule");
+            assertThat(plain.whyDeleteFreesNothing()).isEmpty();
         }
     }
 }

@@ -64,7 +64,7 @@ class ArchiveStoreTest {
             throws IOException {
         try (ObjectWriter writer = store.write(file(ino, version, holeBytes))) {
             for (int at = 0; at < contents.length; at += PART) {
-                writer.part(
+                writer.addPart(
                         MemorySegment.ofArray(Arrays.copyOfRange(contents, at, Math.min(contents.length, at + PART))));
             }
             return writer.finish().name();
@@ -198,7 +198,7 @@ class ArchiveStoreTest {
     void aWriterThatGivesUpLeavesNothing() throws IOException {
         ArchiveStore store = open();
         try (ObjectWriter writer = store.write(file(1, 1, 0))) {
-            writer.part(MemorySegment.ofArray(new byte[10]));
+            writer.addPart(MemorySegment.ofArray(new byte[10]));
         }
         assertThat(TestStores.temporaries(store)).isEmpty();
         assertThat(store.search(1, 1)).isNull();
@@ -208,7 +208,7 @@ class ArchiveStoreTest {
     @Test
     void whatARunningCommandOrAnotherHostWritesIsNoLeftover() throws IOException {
         ObjectWriter command = ArchiveStore.open(root, 2).write(file(1, 1, 0));
-        command.part(MemorySegment.ofArray("0123456789".getBytes(StandardCharsets.US_ASCII)));
+        command.addPart(MemorySegment.ofArray("0123456789".getBytes(StandardCharsets.US_ASCII)));
         ArchiveStore store = open();
         ObjectWriter own = store.write(file(1, 1, 0));
         Path young = Files.writeString(root.resolve("tmp/deadbeef0.1"), "of another host");
@@ -271,9 +271,9 @@ class ArchiveStoreTest {
         for (int drill = 1; drill <= StoreHeader.MAX_READERS + 1; drill++) {
             open().lendTo(drill);
         }
-        assertThat(open().isReadBy(1)).isFalse();
-        assertThat(open().isReadBy(2)).isTrue();
-        assertThat(open().isReadBy(StoreHeader.MAX_READERS + 1)).isTrue();
+        assertThat(open().allowsReader(1)).isFalse();
+        assertThat(open().allowsReader(2)).isTrue();
+        assertThat(open().allowsReader(StoreHeader.MAX_READERS + 1)).isTrue();
         assertThat(agent.fsid()).isEqualTo(open().fsid());
     }
 
@@ -352,8 +352,8 @@ class ArchiveStoreTest {
         long size = Long.MAX_VALUE;
         ObjectName name;
         try (ObjectWriter writer = store.write(file(1, 1, size))) {
-            writer.hole(size / PART * PART);
-            writer.part(MemorySegment.ofArray(new byte[] {7}));
+            writer.addHole(size / PART * PART);
+            writer.addPart(MemorySegment.ofArray(new byte[] {7}));
             name = writer.finish().name();
         }
         assertThat(Files.size(TestStores.path(store, name))).isLessThan(200);

@@ -50,21 +50,21 @@ class PackedStoreTest {
     }
 
     private List<CopyLocation> pack(int files) throws IOException {
-        List<CopyLocation> places = new ArrayList<>();
+        List<CopyLocation> locations = new ArrayList<>();
         try (PackWriter pack = store.newPack(1000)) {
             for (int i = 0; i < files; i++) {
                 byte[] contents = random(i, 100 * i + 1);
-                places.add(pack.add(
+                locations.add(pack.add(
                         PackWriter.encode(file(2000 + i, i, contents.length, 0), MemorySegment.ofArray(contents))));
             }
             pack.finish();
         }
-        return places;
+        return locations;
     }
 
-    private byte[] read(CopyLocation place) throws IOException {
+    private byte[] read(CopyLocation location) throws IOException {
         java.io.ByteArrayOutputStream all = new java.io.ByteArrayOutputStream();
-        try (StoredObject object = store.open(place);
+        try (StoredObject object = store.open(location);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
             for (int i = 0; i < object.parts(); i++) {
@@ -86,13 +86,13 @@ class PackedStoreTest {
 
     @Test
     void smallFilesShareAnObject() throws IOException {
-        List<CopyLocation> places = pack(50);
+        List<CopyLocation> locations = pack(50);
         byte[] whole = Files.readAllBytes(only("packs"));
-        for (int i = 0; i < places.size(); i++) {
+        for (int i = 0; i < locations.size(); i++) {
             byte[] contents = random(i, 100 * i + 1);
-            assertThat(read(places.get(i))).isEqualTo(contents);
+            assertThat(read(locations.get(i))).isEqualTo(contents);
             // as the manual has it: tail and head are enough
-            int offset = (int) Objects.requireNonNull(places.get(i).in()).offset();
+            int offset = (int) Objects.requireNonNull(locations.get(i).in()).offset();
             assertThat(Arrays.copyOfRange(whole, offset, offset + contents.length))
                     .isEqualTo(contents);
         }
@@ -100,8 +100,8 @@ class PackedStoreTest {
 
     @Test
     void anObjectIsFoundWithoutItsRecord() throws IOException {
-        List<CopyLocation> places = pack(3);
-        assertThat(store.search(2001, 1)).isEqualTo(places.get(1));
+        List<CopyLocation> locations = pack(3);
+        assertThat(store.search(2001, 1)).isEqualTo(locations.get(1));
         assertThat(store.search(2001, 2)).isNull();
         CopyLocation large = writeLarge(random(1, PART + 1), 0);
         assertThat(store.search(5, 6)).isEqualTo(large);
@@ -110,7 +110,7 @@ class PackedStoreTest {
     private CopyLocation writeLarge(byte[] contents, long holeBytes) throws IOException {
         try (ObjectWriter writer = store.write(file(5, 6, contents.length, holeBytes))) {
             for (int at = 0; at < contents.length; at += PART) {
-                writer.part(
+                writer.addPart(
                         MemorySegment.ofArray(Arrays.copyOfRange(contents, at, Math.min(contents.length, at + PART))));
             }
             return writer.finish();
@@ -122,8 +122,8 @@ class PackedStoreTest {
     void aLargeFileHasAnObjectForItself(int holeBytes) throws IOException {
         byte[] contents = random(3, 4 * PART + 77);
         Arrays.fill(contents, PART, 3 * PART, (byte) 0);
-        CopyLocation place = writeLarge(contents, holeBytes);
-        assertThat(read(place)).isEqualTo(contents);
+        CopyLocation location = writeLarge(contents, holeBytes);
+        assertThat(read(location)).isEqualTo(contents);
         long stored = Files.size(only("objects"));
         // with known holes they are left out; else the contents come first, for those who have no other program
         assertThat(stored).isBetween(contents.length - (holeBytes == 0 ? 0 : 2L * PART), stored);
@@ -132,7 +132,7 @@ class PackedStoreTest {
 
     @Test
     void damageIsFoundAndNamed() throws IOException {
-        List<CopyLocation> places = pack(3);
+        List<CopyLocation> locations = pack(3);
         Path pack = only("packs");
         byte[] whole = Files.readAllBytes(pack);
         for (int at = 0; at < whole.length; at += 37) {
@@ -140,25 +140,25 @@ class PackedStoreTest {
             damaged[at] ^= 1;
             Files.write(pack, damaged);
             int wrong = 0;
-            for (int i = 0; i < places.size(); i++) {
+            for (int i = 0; i < locations.size(); i++) {
                 try {
-                    assertThat(read(places.get(i))).isEqualTo(random(i, 100 * i + 1));
+                    assertThat(read(locations.get(i))).isEqualTo(random(i, 100 * i + 1));
                 } catch (DamagedObjectException e) {
                     assertThat(e).hasMessageContaining("packs/");
                     wrong++;
                 }
             }
-            long contents = Objects.requireNonNull(places.getLast().in()).offset()
-                    + Objects.requireNonNull(places.getLast().in()).bytes();
+            long contents = Objects.requireNonNull(locations.getLast().in()).offset()
+                    + Objects.requireNonNull(locations.getLast().in()).bytes();
             assertThat(wrong).as("byte %d", at).isEqualTo(at < contents ? 1 : 0);
             if (at >= contents) {
-                assertThat(store.search(2001, 1)).as("by the copy of the index").isEqualTo(places.get(1));
+                assertThat(store.search(2001, 1)).as("by the copy of the index").isEqualTo(locations.get(1));
             }
         }
         Files.write(pack, Arrays.copyOf(whole, 10));
-        assertThatThrownBy(() -> read(places.getFirst())).isInstanceOf(DamagedObjectException.class);
+        assertThatThrownBy(() -> read(locations.getFirst())).isInstanceOf(DamagedObjectException.class);
         Files.delete(pack);
-        assertThatThrownBy(() -> read(places.getFirst())).hasMessageContaining("is missing");
+        assertThatThrownBy(() -> read(locations.getFirst())).hasMessageContaining("is missing");
     }
 
     @Test

@@ -39,7 +39,7 @@ class ReserveTest {
 
     private static void write(ArchiveStore store, int size) throws IOException {
         try (ObjectWriter writer = store.write(new FileVersion(5, 6, size, 0, Timespec.ZERO))) {
-            writer.part(MemorySegment.ofArray(bytes(1, size)));
+            writer.addPart(MemorySegment.ofArray(bytes(1, size)));
             writer.finish();
         }
     }
@@ -56,7 +56,7 @@ class ReserveTest {
         freeBytes = RESERVED_BYTES + 10_000;
         write(store, 5000);
         assertThatThrownBy(() -> write(store, 20_000)).hasMessageContainingAll("No space left", "archive prune");
-        assertThat(store.takesObjects()).isFalse();
+        assertThat(store.acceptsSmallObject()).isFalse();
         assertThat(store.isFull()).isFalse();
 
         freeBytes = RESERVED_BYTES;

@@ -54,7 +54,7 @@ class ThinObjectTest {
     private static CopyLocation write(ArchiveStore into, byte[] contents, long holeBytes) throws IOException {
         try (ObjectWriter writer = into.write(new FileVersion(5, 6, contents.length, holeBytes, Timespec.ZERO))) {
             for (int at = 0; at < contents.length; at += PART) {
-                writer.part(MemorySegment.ofArray(contents).asSlice(at, Math.min(PART, contents.length - at)));
+                writer.addPart(MemorySegment.ofArray(contents).asSlice(at, Math.min(PART, contents.length - at)));
             }
             return writer.finish();
         }
@@ -64,10 +64,10 @@ class ThinObjectTest {
         return write(store, contents, contents.length * 3L / 4);
     }
 
-    private static boolean has(ArchiveStore store, CopyLocation place, byte[] contents) throws IOException {
+    private static boolean has(ArchiveStore store, CopyLocation location, byte[] contents) throws IOException {
         byte[] read = new byte[contents.length];
         Arrays.fill(read, (byte) 1);
-        try (StoredObject object = store.open(place)) {
+        try (StoredObject object = store.open(location)) {
             for (long part = 0; part < object.endPart(); part++) {
                 object.readPart(part, MemorySegment.ofArray(read).asSlice(part * PART));
             }
@@ -84,10 +84,10 @@ class ThinObjectTest {
                 .filter(block -> block * BLOCK < size && random.nextBoolean());
         int[] blocks = IntStream.concat(nearEdges, random.ints(20, 0, 2048)).toArray();
         byte[] contents = thin(size, blocks);
-        CopyLocation place = writeThin(contents);
-        assertThat(has(store, place, contents)).isTrue();
-        assertThat(Files.size(TestStores.path(store, place))).isLessThan((blocks.length + 1L) * BLOCK);
-        assertThat(store.search(5, 6)).isEqualTo(place);
+        CopyLocation location = writeThin(contents);
+        assertThat(has(store, location, contents)).isTrue();
+        assertThat(Files.size(TestStores.path(store, location))).isLessThan((blocks.length + 1L) * BLOCK);
+        assertThat(store.search(5, 6)).isEqualTo(location);
     }
 
     @Test
@@ -96,8 +96,8 @@ class ThinObjectTest {
                 8 * PART,
                 IntStream.concat(IntStream.range(1000, 2100), IntStream.of(7 * 1024 + 3))
                         .toArray());
-        CopyLocation place = writeThin(contents);
-        try (StoredObject object = store.open(place)) {
+        CopyLocation location = writeThin(contents);
+        try (StoredObject object = store.open(location)) {
             storage.reads.clear();
             for (long part : new long[] {1, 0}) {
                 MemorySegment expected = MemorySegment.ofArray(contents).asSlice(part * PART, PART);
@@ -115,13 +115,13 @@ class ThinObjectTest {
     @Test
     void aChangedByteIsSeenInBlocksMapAndTable() throws IOException {
         byte[] contents = thin(PART / 2, 3, 500);
-        CopyLocation place = writeThin(contents);
-        byte[] stored = Files.readAllBytes(TestStores.path(store, place));
+        CopyLocation location = writeThin(contents);
+        byte[] stored = Files.readAllBytes(TestStores.path(store, location));
         for (int at = 2 * BLOCK - 2; at < stored.length; at += 7) {
             byte[] damaged = stored.clone();
             damaged[at] ^= 1;
-            Files.write(TestStores.path(store, place), damaged);
-            assertThatThrownBy(() -> has(store, place, contents))
+            Files.write(TestStores.path(store, location), damaged);
+            assertThatThrownBy(() -> has(store, location, contents))
                     .as("byte %d", at)
                     .isInstanceOf(DamagedObjectException.class);
         }
@@ -131,11 +131,11 @@ class ThinObjectTest {
     @Test
     void aSecondAttemptWritesTheSameBytesUnderTheSameName() throws IOException {
         byte[] contents = thin(PART + 1, 3, 1024);
-        CopyLocation place = writeThin(contents);
-        byte[] first = Files.readAllBytes(TestStores.path(store, place));
-        Files.delete(TestStores.path(store, place));
-        assertThat(write(storage.open(), contents, contents.length * 3L / 4)).isEqualTo(place);
-        assertThat(TestStores.path(store, place)).hasBinaryContent(first);
+        CopyLocation location = writeThin(contents);
+        byte[] first = Files.readAllBytes(TestStores.path(store, location));
+        Files.delete(TestStores.path(store, location));
+        assertThat(write(storage.open(), contents, contents.length * 3L / 4)).isEqualTo(location);
+        assertThat(TestStores.path(store, location)).hasBinaryContent(first);
     }
 
     @Test
@@ -153,7 +153,7 @@ class ThinObjectTest {
     void theVersionRisesOnlyAnHourAfterTheLastReportOfAnEarlierRelease(String report) throws IOException {
         byte[] contents = thin(PART, 3);
         store.statuses().save("old", report);
-        store.statuses().save("new", AgentStatuses.KNOWS + " " + ArchiveStore.VERSION + "\n");
+        store.statuses().save("new", AgentStatuses.STORE_VERSION_LINE + " " + ArchiveStore.VERSION + "\n");
         assertThat(Files.size(TestStores.path(store, writeThin(contents)))).isGreaterThan(PART);
         assertThat(storage.open().version()).isEqualTo(4);
 
@@ -178,10 +178,11 @@ class ThinObjectTest {
         TestStores.createVersion1(root, 7, 9);
         ArchiveStore old = ArchiveStore.open(root, 1);
         byte[] contents = thin(PART + 10, 3);
-        CopyLocation place = write(old, contents, PART - BLOCK);
-        assertThat(has(old, place, contents)).isTrue();
+        CopyLocation location = write(old, contents, PART - BLOCK);
+        assertThat(has(old, location, contents)).isTrue();
         assertThat(old.version()).isOne();
-        Process du = new ProcessBuilder("du", "-k", TestStores.path(old, place).toString()).start();
+        Process du =
+                new ProcessBuilder("du", "-k", TestStores.path(old, location).toString()).start();
         assertThat(Long.parseLong(new String(du.getInputStream().readAllBytes(), UTF_8).split("\t", -1)[0]))
                 .isLessThan(1024);
     }
@@ -190,13 +191,13 @@ class ThinObjectTest {
     void aRewriteLeavesOtherContentsThatHaveGotTheName() throws IOException {
         byte[] lost = bytes(1, 5000);
         byte[] later = bytes(2, 5000);
-        CopyLocation place = write(store, lost, 0);
+        CopyLocation location = write(store, lost, 0);
         CopyLocation twin = write(store, lost, 0);
-        Files.delete(TestStores.path(store, place));
+        Files.delete(TestStores.path(store, location));
         CopyLocation other = write(store, later, 0);
-        assertThat(other.in()).isEqualTo(place.in());
+        assertThat(other.in()).isEqualTo(location.in());
         try (StoredObject source = store.open(twin)) {
-            assertThat(store.rewrite(place, source)).isFalse();
+            assertThat(store.rewrite(location, source)).isFalse();
         }
         assertThat(has(store, other, later)).isTrue();
     }

@@ -271,7 +271,9 @@ class StoreLifeTest {
             long file = v.create("/f", 2 << 20);
             v.awaitCopies(file, A, B);
             Files.delete(f.path(A)
-                    .resolve(ArchiveRecord.of(v.facts(file), f.store(A)).place().object()));
+                    .resolve(ArchiveRecord.of(v.facts(file), f.store(A))
+                            .location()
+                            .object()));
 
             assertThat(damaged(A)).isOne();
 
@@ -330,7 +332,7 @@ class StoreLifeTest {
             long file = v.create("/after", 100);
             v.awaitCopies(file, A);
             v.pause(10);
-            CopyLocation lost = ArchiveRecord.of(v.facts(file), f.store(A)).place();
+            CopyLocation lost = ArchiveRecord.of(v.facts(file), f.store(A)).location();
 
             f.switchOff(A);
             Files.move(replica, f.path(A));
@@ -338,7 +340,7 @@ class StoreLifeTest {
             v.await(
                     "a new copy",
                     () -> ArchiveRecord.copies(v.facts(file)).stream()
-                            .anyMatch(copy -> !copy.place().equals(lost)));
+                            .anyMatch(copy -> !copy.location().equals(lost)));
             assertThat(v.lines.toString()).contains("gone back in time");
             assertThat(damaged(A)).isZero();
         });

@@ -38,7 +38,7 @@ class CatalogOnTapeTest {
         List<String> names = new ArrayList<>();
         for (int number = 1; number <= record.last().fileNumber(); number++) {
             TapeStores.data(store)
-                    .archive(new Address(barcode, record.label().labelling(), number, 0))
+                    .tarFile(new Address(barcode, record.label().labelling(), number, 0))
                     .members()
                     .stream()
                     .filter(member -> member.file().kind() == SourceFile.Kind.CATALOG)

@@ -99,7 +99,7 @@ class RebuildTest {
     private void close(String barcode) throws IOException {
         TapeStores.data(site.stores().getFirst())
                 .cartridges()
-                .put(record(barcode).atLeast(State.FULL));
+                .put(record(barcode).worsenedTo(State.FULL));
     }
 
     private void shelve(String barcode) throws IOException {

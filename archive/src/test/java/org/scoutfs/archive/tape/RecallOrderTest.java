@@ -155,7 +155,7 @@ class RecallOrderTest {
             ArchiveStore other = site.stores().getLast();
             other.storage()
                     .delete(List.of(
-                            ArchiveRecord.of(site.facts(ino), other).place().object()));
+                            ArchiveRecord.of(site.facts(ino), other).location().object()));
             assertThat(site.library.remove(site.cartridges.get("A0"))).isTrue();
 
             site.request(List.of(ino));

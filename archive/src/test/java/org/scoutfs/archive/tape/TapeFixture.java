@@ -394,7 +394,7 @@ public final class TapeFixture {
 
     public Address origin(long ino, int store) throws FsException, IOException {
         return TapeObject.origin(
-                ArchiveRecord.of(facts(ino), stores().get(store)).place());
+                ArchiveRecord.of(facts(ino), stores().get(store)).location());
     }
 
     /** With all checks of the agent. */

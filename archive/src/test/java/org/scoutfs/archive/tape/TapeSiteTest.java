@@ -108,7 +108,7 @@ class TapeSiteTest {
                 data.cartridges()
                         .put(CartridgeRecord.of(Label.create(
                                         site.host, data.store(), others.get(i).barcode(), 64 << 10))
-                                .in(CartridgeRecord.State.FULL));
+                                .withState(CartridgeRecord.State.FULL));
             }
             List<Long> files = new ArrayList<>();
             while (site.cartridges.get("A1").usedBytes() < 16 * MIB) {

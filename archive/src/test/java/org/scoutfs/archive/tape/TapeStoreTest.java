@@ -81,7 +81,7 @@ class TapeStoreTest {
             site.create("x/1", 10);
             site.archive();
             assertThat(TapeStores.data(site.stores().getFirst())
-                            .archive(site.origin(first, 0))
+                            .tarFile(site.origin(first, 0))
                             .members())
                     .filteredOn(member -> member.file().kind() == SourceFile.Kind.USER)
                     .extracting(member -> member.file().path() + " "

@@ -39,7 +39,7 @@ class StoreLinkTest {
         for (int round = 0; round < 30; round++) {
             int inFlight = depth.get();
             for (int i = 0; i < inFlight; i++) {
-                depth.measured(MIB, SECOND / 10 * Math.max(inFlight, filling) / filling, inFlight, true);
+                depth.adjust(MIB, SECOND / 10 * Math.max(inFlight, filling) / filling, inFlight, true);
             }
         }
         return depth.get();
@@ -117,14 +117,14 @@ class StoreLinkTest {
             long start = host.clock().nanoTime();
             for (String name : List.of("a", "b", "c", "program")) {
                 Runnable transfer = () -> {
-                    assertThatCode(() -> link.pace(2 * MIB)).doesNotThrowAnyException();
+                    assertThatCode(() -> link.awaitRateLimit(2 * MIB)).doesNotThrowAnyException();
                     started.add(name + " " + Math.round((double) (host.clock().nanoTime() - start) / SECOND));
                 };
                 host.threads().platform(name, () -> Awaited.run(() -> name.equals("program"), transfer));
                 sleep(SECOND / 100);
             }
             sleep(5 * SECOND);
-            assertThat(link.isHoldingBack()).isTrue();
+            assertThat(link.isThrottling()).isTrue();
             link.limit(0);
             sleep(SECOND / 100);
         });

@@ -66,10 +66,10 @@ class EarlierCopiesTest {
         return verifier;
     }
 
-    private static void damage(ArchiveStore store, CopyLocation place, String how) throws IOException {
-        Path object = TestStores.path(store, place);
+    private static void damage(ArchiveStore store, CopyLocation location, String how) throws IOException {
+        Path object = TestStores.path(store, location);
         byte[] bytes = Files.readAllBytes(object);
-        int at = place.in() == null ? 0 : (int) place.in().offset();
+        int at = location.in() == null ? 0 : (int) location.in().offset();
         bytes[at]++;
         if (how.equals("missing")) {
             Files.delete(object);
@@ -83,8 +83,8 @@ class EarlierCopiesTest {
         f.cluster.run(() -> {
             List<Long> inos = saved(SMALL, SMALL, LARGE, SMALL);
             assertThat(verifyAll(f.packed, false).summary()).endsWith("present version 0");
-            CopyLocation overwritten = f.record(inos.get(1), f.packed).place();
-            CopyLocation removed = f.record(inos.get(2), f.packed).place();
+            CopyLocation overwritten = f.record(inos.get(1), f.packed).location();
+            CopyLocation removed = f.record(inos.get(2), f.packed).location();
             f.remove(inos.get(0));
             f.remove(inos.get(2));
             f.write(inos.get(1), 0, new byte[1]);
@@ -109,16 +109,16 @@ class EarlierCopiesTest {
             f.truncate(thin, 3 << 20);
             List<Long> inos = saved(SMALL, SMALL, SMALL, LARGE);
             inos.add(thin);
-            List<CopyLocation> places = List.of(
-                    f.record(inos.get(1), f.packed).place(),
-                    f.record(inos.get(3), f.packed).place(),
-                    f.record(thin, f.packed).place());
-            CopyLocation plain = f.record(inos.get(3), f.plain).place();
+            List<CopyLocation> locations = List.of(
+                    f.record(inos.get(1), f.packed).location(),
+                    f.record(inos.get(3), f.packed).location(),
+                    f.record(thin, f.packed).location());
+            CopyLocation plain = f.record(inos.get(3), f.plain).location();
             for (long ino : inos) {
                 f.remove(ino);
             }
-            for (CopyLocation place : places) {
-                damage(f.packed, place, how);
+            for (CopyLocation location : locations) {
+                damage(f.packed, location, how);
             }
 
             assertThat(verifyAll(f.packed, true).damaged())
@@ -135,8 +135,8 @@ class EarlierCopiesTest {
     void withoutASoundTwinTheVersionIsLost() throws Exception {
         f.cluster.run(() -> {
             long ino = saved(SMALL).getFirst();
-            damage(f.packed, f.record(ino, f.packed).place(), "flipped");
-            damage(f.plain, f.record(ino, f.plain).place(), "flipped");
+            damage(f.packed, f.record(ino, f.packed).location(), "flipped");
+            damage(f.plain, f.record(ino, f.plain).location(), "flipped");
             f.remove(ino);
             assertThat(verifyAll(f.packed, true).damaged()).isOne();
             assertThat(f.lines.toString()).contains("this version is lost in this store");
@@ -150,7 +150,7 @@ class EarlierCopiesTest {
             assertThat(f.archive(f.packed)).isZero();
             f.publish(f.packed);
             for (long ino : inos) {
-                damage(f.packed, f.record(ino, f.packed).place(), "flipped");
+                damage(f.packed, f.record(ino, f.packed).location(), "flipped");
             }
             assertThat(verifyAll(f.packed, true).summary())
                     .contains("made anew 2")
@@ -202,7 +202,7 @@ class EarlierCopiesTest {
     void scheduledRunsGoOnWithinTheirBudget() throws Exception {
         f.cluster.run(() -> {
             List<Long> inos = saved(SMALL, SMALL, SMALL, SMALL, SMALL, SMALL);
-            CopyLocation last = f.record(inos.getLast(), f.packed).place();
+            CopyLocation last = f.record(inos.getLast(), f.packed).location();
             for (long ino : inos.subList(1, 6)) {
                 f.remove(ino);
             }

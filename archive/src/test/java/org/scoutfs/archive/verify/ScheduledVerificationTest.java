@@ -82,11 +82,11 @@ class ScheduledVerificationTest {
     }
 
     private ReadTimes.Times times(long ino) throws Exception {
-        return new ReadTimes(f.packed.storage()).of(f.record(ino, f.packed).place());
+        return new ReadTimes(f.packed.storage()).of(f.record(ino, f.packed).location());
     }
 
     private Path object(long ino) throws Exception {
-        return TestStores.path(f.packed, f.record(ino, f.packed).place());
+        return TestStores.path(f.packed, f.record(ino, f.packed).location());
     }
 
     private Verifier verifyAll(ArchiveStore store, boolean repair) throws Exception {
@@ -230,10 +230,11 @@ class ScheduledVerificationTest {
                     .isTrue();
             f.storage.cold = _ -> true;
             for (long ino : sound) {
-                assertThat(store.inspect(f.record(ino, store).place()).cold()).isTrue();
+                assertThat(store.inspect(f.record(ino, store).location()).cold())
+                        .isTrue();
             }
             assertThatThrownBy(() -> store.inspect(
-                            f.record(besideDamage.getLast(), store).place()))
+                            f.record(besideDamage.getLast(), store).location()))
                     .isInstanceOf(RewrittenObjectException.class);
         });
     }

@@ -61,7 +61,7 @@ class SumsTest {
     private void repairWithoutSum(long ino, ArchiveStore store) throws Exception {
         ArchiveRecord record = f.record(ino, store);
         f.set(ino, store.recordName(), record.withSums("", "").text());
-        Files.delete(TestStores.path(store, record.place()));
+        Files.delete(TestStores.path(store, record.location()));
         Verifier verifier = f.verifier(store, true);
         verifier.verify(ino);
         verifier.finish();
@@ -164,7 +164,7 @@ class SumsTest {
             f.archive(f.packed);
             ArchiveRecord record = f.record(ino, f.packed).withSums(WRONG, "");
             f.set(ino, f.packed.recordName(), record.text());
-            Files.delete(TestStores.path(f.packed, record.place()));
+            Files.delete(TestStores.path(f.packed, record.location()));
             Verifier verifier = f.verifier(f.packed, true);
             verifier.verify(ino);
             verifier.finish();

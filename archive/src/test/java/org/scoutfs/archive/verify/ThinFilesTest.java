@@ -27,7 +27,7 @@ class ThinFilesTest {
                 assertThat(f.archive(f.packed)).isZero();
 
                 assertThat(Files.size(TestStores.path(
-                                f.packed, f.record(ino, f.packed).place())))
+                                f.packed, f.record(ino, f.packed).location())))
                         .isLessThan(10_000);
                 Verifier verifier = f.verifier(f.packed, false);
                 verifier.verify(ino);

@@ -37,7 +37,7 @@ public record Address(String barcode, long labelling, int fileNumber, long offse
     }
 
     /** Returns the name of the tar file: the text form without the offset. */
-    public String archive() {
+    public String tarFileName() {
         return barcode + "/" + Line.ofId(labelling) + "-" + fileNumber;
     }
 
@@ -49,6 +49,6 @@ public record Address(String barcode, long labelling, int fileNumber, long offse
 
     @Override
     public String toString() {
-        return archive() + "@" + offset;
+        return tarFileName() + "@" + offset;
     }
 }

@@ -69,7 +69,7 @@ public final class Appender implements AutoCloseable {
      * The tar file that is being written. It is finished only when its kind of filemark is known, so it is not null
      * during a batch.
      */
-    private @Nullable TarFileWriter archive;
+    private @Nullable TarFileWriter tarFile;
 
     Appender(
             Host host,
@@ -176,7 +176,7 @@ public final class Appender implements AutoCloseable {
                 transfer.failure = e;
                 return Added.SOURCE_FAILED;
             }
-            if (archive == null) {
+            if (tarFile == null) {
                 roomBytes = ring.remainingBytes();
             } else if (piece.storedBytes() >= limits.partBytes()
                     && batchBytes + ring.offset() + piece.storedBytes() > roomBytes) {
@@ -184,7 +184,7 @@ public final class Appender implements AutoCloseable {
                 endBatch();
                 continue;
             }
-            archiveWithRoom().add(transfer, piece);
+            tarFileWithRoom().add(transfer, piece);
             if (transfer.failure != null) {
                 return Added.SOURCE_FAILED;
             }
@@ -196,14 +196,14 @@ public final class Appender implements AutoCloseable {
         }
     }
 
-    private TarFileWriter archiveWithRoom() throws IOException {
-        if (archive != null && (ring.offset() >= limits.archiveBytes() || archive.indexBytes() >= Index.FULL_BYTES)) {
+    private TarFileWriter tarFileWithRoom() throws IOException {
+        if (tarFile != null && (ring.offset() >= limits.archiveBytes() || tarFile.indexBytes() >= Index.FULL_BYTES)) {
             batchBytes += ring.offset();
-            batchIndexBytes += archive.indexBytes();
-            batch.add(archive.finish(Filemark.IMMEDIATE));
-            archive = null;
+            batchIndexBytes += tarFile.indexBytes();
+            batch.add(tarFile.finish(Filemark.IMMEDIATE));
+            tarFile = null;
         }
-        if (archive == null) {
+        if (tarFile == null) {
             long id = host.random().nextNonZeroLong();
             Header header = new Header(
                     label.labelling(),
@@ -211,17 +211,17 @@ public final class Appender implements AutoCloseable {
                     id,
                     writer,
                     host.clock().wallTime());
-            archive = new TarFileWriter(ring, label, header);
+            tarFile = new TarFileWriter(ring, label, header);
         }
-        return archive;
+        return tarFile;
     }
 
     private void endBatch() throws IOException {
-        if (archive == null) {
+        if (tarFile == null) {
             return;
         }
-        batch.add(archive.finish(Filemark.SYNCHRONOUS));
-        archive = null;
+        batch.add(tarFile.finish(Filemark.SYNCHRONOUS));
+        tarFile = null;
         batch.forEach(confirmed);
         batch.clear();
         batchBytes = 0;

@@ -56,7 +56,7 @@ public final class Cartridge {
      * Opens a cartridge whose label is no longer readable, using the label from the caller's records. Headers and
      * checksums are verified as usual. The cartridge cannot be written.
      */
-    public static Cartridge assume(Drive drive, Label label) throws IOException {
+    public static Cartridge openWithoutLabel(Drive drive, Label label) throws IOException {
         drive.awaitReady();
         drive.useVariableBlocks();
         return new Cartridge(drive, new Head(drive, label, Head.positionOf(drive) != TarLocation.UNKNOWN));
@@ -88,7 +88,7 @@ public final class Cartridge {
     public boolean isEmpty() throws IOException {
         checkLabel();
         int length = head.read();
-        head.forget();
+        head.forgetPosition();
         return length == Head.END;
     }
 
@@ -98,14 +98,14 @@ public final class Cartridge {
             throw new IllegalArgumentException("cartridge " + label.barcode() + " needs a new labelling: Label.create");
         }
         checkLabel();
-        head.forget();
+        head.forgetPosition();
         return new Cartridge(drive, new LabelFile(drive).overwrite(next));
     }
 
     /**
      * Checks the label again, moves past the last tar file, and starts to append there. A torn tar file is overwritten.
      *
-     * @param last the last confirmed tar file, or {@link Label#place}
+     * @param last the last confirmed tar file, or {@link Label#location}
      * @param writer the name of the writer, for the headers of the tar files
      * @param confirmed receives each tar file in order once it is safely on tape, on the thread that adds or confirms
      * @throws UnknownFilesException if more than a torn tar file follows {@code last}
@@ -120,17 +120,17 @@ public final class Cartridge {
         requireOwn(last);
         checkLabel();
         new LabelFile(drive).requireWritable();
-        goBehind(last);
+        movePast(last);
         int next = last.fileNumber() + 1;
         TapeFile found = FileScan.one(head, next);
         if (found != null && found.state() != TapeFile.State.TORN) {
             throw new UnknownFilesException(label, found);
         }
         if (!head.isAtStartOf(next)) {
-            goBehind(last);
+            movePast(last);
         }
         long position = head.fileStart();
-        head.forget();
+        head.forgetPosition();
         BlockRing ring = new BlockRing(host.threads(), drive, label, limits.ringBlocks(), position);
         appender = new Appender(host, ring, label, next, writer, limits, confirmed);
         return appender;
@@ -163,7 +163,7 @@ public final class Cartridge {
             if (first < end) {
                 MemorySegment bytes = bytesAt(location, offset, length);
                 if (!Sha256.of(bytes).equals(part.sha256())) {
-                    head.forget();
+                    head.forgetPosition();
                     throw new WrongSumException(label, location, member, part);
                 }
                 sink.accept(first, bytes.asSlice(first - start, end - first));
@@ -180,7 +180,7 @@ public final class Cartridge {
 
     /** Reads the whole cartridge, and reports each tape file after the label. */
     public void scan(Consumer<TapeFile> found) throws IOException {
-        scan(label.place(), found);
+        scan(label.location(), found);
     }
 
     /**
@@ -197,7 +197,7 @@ public final class Cartridge {
             }
         }
         try {
-            goBehind(after);
+            movePast(after);
         } catch (TapeException | RefusedException e) {
             if ((!(e instanceof TapeException tape) || Head.isDamage(tape)) && readsPast(after)) {
                 FileScan.toEnd(head, after.fileNumber() + 1, found);
@@ -210,7 +210,7 @@ public final class Cartridge {
     /** Moves past a damaged tar file by reading it, as a scan from the label would. Returns whether that succeeded. */
     private boolean readsPast(TarLocation location) throws IOException {
         int number = location.fileNumber();
-        head.forget();
+        head.forgetPosition();
         if (number == 0 || !(head.locate(number, location.position(), 0) || head.spaceTo(number))) {
             return false;
         }
@@ -218,10 +218,10 @@ public final class Cartridge {
         if (file == null || !head.isAtStartOf(number + 1)) {
             return false;
         }
-        TarFile tarFile = file.archive();
+        TarFile tarFile = file.tarFile();
         return tarFile == null
                 ? file.state() == TapeFile.State.DAMAGED
-                : tarFile.place().id() == location.id();
+                : tarFile.location().id() == location.id();
     }
 
     private MemorySegment bytesAt(TarLocation location, long offset, int length) throws IOException {
@@ -239,7 +239,7 @@ public final class Cartridge {
         return bytes;
     }
 
-    private void goBehind(TarLocation last) throws IOException {
+    private void movePast(TarLocation last) throws IOException {
         long start = TarLocation.UNKNOWN;
         if (last.fileNumber() > 0) {
             head.find(last);
@@ -256,7 +256,7 @@ public final class Cartridge {
 
     private void checkLabel() throws IOException {
         requireNoAppender();
-        head.forget();
+        head.forgetPosition();
         Head fresh = new LabelFile(drive).open(label.store());
         if (!fresh.label().equals(label)) {
             throw new RefusedException(

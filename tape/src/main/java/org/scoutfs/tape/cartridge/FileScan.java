@@ -44,7 +44,7 @@ final class FileScan {
             FileScan scan = new FileScan(head, number);
             more = scan.readToNextFile();
             if (more || scan.blocks > 0) {
-                found.accept(scan.judge(more));
+                found.accept(scan.classify(more));
             }
         }
     }
@@ -53,7 +53,7 @@ final class FileScan {
     static @Nullable TapeFile one(Head head, int number) throws IOException {
         FileScan scan = new FileScan(head, number);
         boolean finished = scan.readToNextFile();
-        return finished || scan.blocks > 0 ? scan.judge(finished) : null;
+        return finished || scan.blocks > 0 ? scan.classify(finished) : null;
     }
 
     /** Reads up to the start of the next tape file. Returns false if the data ends first. */
@@ -74,7 +74,7 @@ final class FileScan {
                     head.enter(number + 1);
                     return true;
                 }
-                head.forget();
+                head.forgetPosition();
                 head.locate(number, start, 0);
                 return head.spaceTo(number + 1);
             }
@@ -100,27 +100,27 @@ final class FileScan {
         blocks++;
     }
 
-    private TapeFile judge(boolean finished) {
-        TarFile archive = archive();
-        if (archive == null && (foreign || (blocks == 0 && errors == 0))) {
+    private TapeFile classify(boolean finished) {
+        TarFile tarFile = tarFile();
+        if (tarFile == null && (foreign || (blocks == 0 && errors == 0))) {
             return new TapeFile(number, State.FOREIGN, null, "it is not a tar file of this cartridge");
         }
         // A tar file that has its index and a bad block is not torn: the bad block may be just its filemark.
-        if (!finished && (archive == null || errors == 0)) {
+        if (!finished && (tarFile == null || errors == 0)) {
             return new TapeFile(number, State.TORN, null, "the data ends after " + blocks + " blocks");
         }
         if (errors > 0) {
-            return new TapeFile(number, State.DAMAGED, archive, problem);
+            return new TapeFile(number, State.DAMAGED, tarFile, problem);
         }
-        if (archive == null) {
+        if (tarFile == null) {
             return new TapeFile(number, State.DAMAGED, null, "it has no sound index");
         }
         return finder.isIntact()
-                ? new TapeFile(number, State.SOUND, archive, "")
-                : new TapeFile(number, State.DAMAGED, archive, "its bytes are not those that were written");
+                ? new TapeFile(number, State.SOUND, tarFile, "")
+                : new TapeFile(number, State.DAMAGED, tarFile, "its bytes are not those that were written");
     }
 
-    private @Nullable TarFile archive() {
+    private @Nullable TarFile tarFile() {
         Index index = finder.index();
         if (index == null || (header != null && header.id() != index.header().id())) {
             return null;

@@ -14,7 +14,7 @@ final class FileSums {
     }
 
     void beginPart(long offset) {
-        passHoleTo(offset);
+        hashHoleTo(offset);
         // The first part is hashed once for both sums.
         part = offset == 0 && plain != null ? null : new Sha256();
     }
@@ -39,11 +39,11 @@ final class FileSums {
 
     @Nullable
     String endFile(long sizeBytes) {
-        passHoleTo(sizeBytes);
+        hashHoleTo(sizeBytes);
         return plain == null ? null : plain.soFar();
     }
 
-    private void passHoleTo(long offset) {
+    private void hashHoleTo(long offset) {
         if (plain != null) {
             plain.addZeros(offset - bytes);
         }

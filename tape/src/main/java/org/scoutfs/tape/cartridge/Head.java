@@ -89,7 +89,7 @@ final class Head {
         return file == fileNumber && block == 0;
     }
 
-    void forget() {
+    void forgetPosition() {
         file = LOST;
         checked = null;
         bufferedBytes = 0;
@@ -102,7 +102,7 @@ final class Head {
             bufferedBytes = drive.read(buffer);
         } catch (TapeException e) {
             if (e.kind() != Kind.END_OF_DATA) {
-                forget();
+                forgetPosition();
             }
             if (isEnd(e)) {
                 return END;
@@ -123,7 +123,7 @@ final class Head {
             return true;
         }
         int from = file;
-        forget();
+        forgetPosition();
         if (from == LOST || from >= fileNumber) {
             drive.rewind();
             from = 0;
@@ -153,7 +153,7 @@ final class Head {
         try {
             locates = drive.locate(start + blockInFile);
         } catch (TapeException e) {
-            forget();
+            forgetPosition();
             if (isEnd(e) || isDamage(e)) {
                 return false;
             }
@@ -164,7 +164,7 @@ final class Head {
             return false;
         }
         if (positionOf(drive) != start + blockInFile) {
-            forget();
+            forgetPosition();
             return false;
         }
         checked = from == fileNumber && start == fileStart ? checked : null;
@@ -187,10 +187,10 @@ final class Head {
                     throw e;
                 }
             }
-            forget();
+            forgetPosition();
         }
         if (!spaceTo(location.fileNumber()) || !readsHeaderOf(location)) {
-            forget();
+            forgetPosition();
             throw missing(location, "is not there");
         }
     }
@@ -198,14 +198,14 @@ final class Head {
     /** Returns one block of a tar file. The buffer is valid until the next call. */
     MemorySegment blockOf(TarLocation location, long number) throws IOException {
         if (!location.equals(checked) || (number < nearest() && !locate(file, fileStart, number))) {
-            findOrPassHeader(location, number);
+            findOrSkipHeader(location, number);
         }
         if (number - block > NEAR_BLOCKS && !locate(file, fileStart, number) && file == LOST) {
             find(location);
         }
         while (block <= number) {
             if (readTowards(location, number) != label.blockBytes()) {
-                forget();
+                forgetPosition();
                 throw missing(location, "has no block " + number + " of " + label.blockBytes() + " bytes");
             }
         }
@@ -229,7 +229,7 @@ final class Head {
      * Finds a tar file, or moves straight to the wanted block if its header is unreadable. The checksums of the parts
      * still show whether the data is right.
      */
-    private void findOrPassHeader(TarLocation location, long number) throws IOException {
+    private void findOrSkipHeader(TarLocation location, long number) throws IOException {
         try {
             find(location);
         } catch (TapeException e) {
@@ -265,7 +265,7 @@ final class Head {
 
     /** Notes that the tape is at the start of the given tape file. */
     void enter(int fileNumber) throws IOException {
-        forget();
+        forgetPosition();
         fileStart = countsBlocks ? positionOf(drive) : TarLocation.UNKNOWN;
         file = fileNumber;
         block = 0;

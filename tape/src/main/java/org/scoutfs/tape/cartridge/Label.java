@@ -71,7 +71,7 @@ public record Label(String store, String barcode, long labelling, int blockBytes
     }
 
     /** Returns the location of the label. It stands in for the last confirmed tar file while there is none. */
-    public TarLocation place() {
+    public TarLocation location() {
         return new TarLocation(labelling, 0, labelling, TarLocation.UNKNOWN, 1);
     }
 

@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of scanning one tape file.
  *
- * @param archive the tar file if a sound index was found, even among damaged blocks; otherwise null
+ * @param tarFile the tar file if a sound index was found, even among damaged blocks; otherwise null
  * @param problem what is wrong; empty if the tape file is sound
  */
-public record TapeFile(int number, State state, @Nullable TarFile archive, String problem) {
+public record TapeFile(int number, State state, @Nullable TarFile tarFile, String problem) {
     /** The condition of a tape file. Only a torn file is ever overwritten. */
     public enum State {
         /** Every block was read and is as it was written, and the filemark is there. */

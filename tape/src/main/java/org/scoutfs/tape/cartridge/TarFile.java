@@ -7,15 +7,15 @@ import org.scoutfs.host.WallTime;
  * A tar file on a cartridge (any tape file after the label), as its header and index describe it. The members include
  * void ones.
  */
-public record TarFile(TarLocation place, String writer, WallTime written, List<Member> members) {
+public record TarFile(TarLocation location, String writer, WallTime written, List<Member> members) {
     public TarFile {
         members = List.copyOf(members);
     }
 
     /** Returns the text that the caller stores: a line with position and length, followed by the index. */
     public String text(Label label) {
-        Header header = new Header(place.labelling(), place.fileNumber(), place.id(), writer, written);
-        return "scoutfs-place position=" + place.position() + " blocks=" + place.blocks() + "\n"
+        Header header = new Header(location.labelling(), location.fileNumber(), location.id(), writer, written);
+        return "scoutfs-place position=" + location.position() + " blocks=" + location.blocks() + "\n"
                 + new Index(header, members, 0).text(label);
     }
 
@@ -29,8 +29,8 @@ public record TarFile(TarLocation place, String writer, WallTime written, List<M
         Line first = new Line(text.substring(0, end).strip());
         Index index = Index.parse(text.substring(end), labelling, fileNumber);
         Header header = index.header();
-        TarLocation place = new TarLocation(
+        TarLocation location = new TarLocation(
                 labelling, fileNumber, header.id(), Long.parseLong(first.bytes("position")), first.number("blocks"));
-        return new TarFile(place, header.writer(), header.written(), index.members());
+        return new TarFile(location, header.writer(), header.written(), index.members());
     }
 }

@@ -206,7 +206,7 @@ public final class Drive implements Closeable {
      * this position is lost.
      */
     public Written write(MemorySegment block) throws IOException {
-        Done done = move(Command.WRITE.cdb().with(2, 3, lengthOf(block)), Direction.TO_DEVICE, block);
+        Done done = runAtPosition(Command.WRITE.cdb().with(2, 3, lengthOf(block)), Direction.TO_DEVICE, block);
         buffered = true;
         Written written = written(Command.WRITE, done.sense());
         // The byte count is checked only without sense data, because adapters disagree about it otherwise.
@@ -239,7 +239,7 @@ public final class Drive implements Closeable {
      */
     public int read(MemorySegment buffer) throws IOException {
         int asked = lengthOf(buffer);
-        Done done = move(Command.READ.cdb().with(2, 3, asked), Direction.FROM_DEVICE, buffer);
+        Done done = runAtPosition(Command.READ.cdb().with(2, 3, asked), Direction.FROM_DEVICE, buffer);
         Sense sense = done.sense();
         if (sense.filemark()) {
             return FILEMARK;
@@ -273,7 +273,7 @@ public final class Drive implements Closeable {
         for (long left = count; left != 0; ) {
             int step = Math.clamp(left, -MAX_SPACE_COUNT, MAX_SPACE_COUNT);
             Cdb cdb = Command.SPACE.cdb().with(1, 1, SPACE_FILEMARKS).with(2, 3, step);
-            Sense sense = move(cdb, Direction.NONE, MemorySegment.NULL).sense();
+            Sense sense = runAtPosition(cdb, Direction.NONE, MemorySegment.NULL).sense();
             if (step < 0 && (sense.code() == 0x0004 || sense.endOfMedium() && sense.residue() != 0)) {
                 throw unit.failure(Kind.BEGINNING_OF_MEDIUM, Command.SPACE, sense.toString());
             }
@@ -362,7 +362,7 @@ public final class Drive implements Closeable {
 
     private Written writeFilemarks(int count, boolean immediate) throws IOException {
         Cdb cdb = Command.WRITE_FILEMARKS.cdb().with(1, 1, immediate ? 1 : 0).with(2, 3, count);
-        Sense sense = move(cdb, Direction.NONE, MemorySegment.NULL).sense();
+        Sense sense = runAtPosition(cdb, Direction.NONE, MemorySegment.NULL).sense();
         buffered = immediate;
         return written(Command.WRITE_FILEMARKS, sense);
     }
@@ -375,7 +375,7 @@ public final class Drive implements Closeable {
     }
 
     /** Runs a command whose effect depends on the tape position. Fails without sending it if that position is lost. */
-    private Done move(Cdb cdb, Direction direction, MemorySegment data) throws IOException {
+    private Done runAtPosition(Cdb cdb, Direction direction, MemorySegment data) throws IOException {
         if (!positioned) {
             throw unit.failure(Kind.POSITION_LOST, cdb.command(), "not sent");
         }

@@ -71,7 +71,7 @@ public final class Reservation {
     }
 
     /** Ends the reservation. If that fails, the reservation stays with this path, where the next process finds it. */
-    public void release() {
+    public void end() {
         try {
             send(RELEASE, KEY, 0);
             send(REGISTER, 0, 0);

@@ -95,7 +95,7 @@ final class Bays {
 
     void await(Until until, BooleanSupplier cancel) throws IOException {
         while (true) {
-            requireGoingOn(cancel);
+            throwIfCancelled(cancel);
             lock.lock();
             try {
                 if (until.holds()) {
@@ -116,7 +116,7 @@ final class Bays {
         await(() -> clock.nanoTime() - start >= nanos, cancel);
     }
 
-    void requireGoingOn(BooleanSupplier cancel) throws InterruptedIOException {
+    void throwIfCancelled(BooleanSupplier cancel) throws InterruptedIOException {
         if (closed || cancel.getAsBoolean()) {
             throw new InterruptedIOException(
                     closed ? "the tape library is closed" : "cancelled while waiting for the tape library");
@@ -150,7 +150,7 @@ final class Bays {
         });
     }
 
-    void release(Bay bay) {
+    void unclaim(Bay bay) {
         change(() -> free(bay));
     }
 
@@ -162,7 +162,7 @@ final class Bays {
     }
 
     /** Records which cartridge a bay holds. Call it only inside {@link #change}. */
-    void holds(Bay bay, boolean full, String barcode) {
+    void setCartridge(Bay bay, boolean full, String barcode) {
         if (full != bay.full || !barcode.equals(bay.barcode)) {
             bay.idleSinceNanos = clock.nanoTime();
             bay.changed = true;

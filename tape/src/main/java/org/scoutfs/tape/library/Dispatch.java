@@ -31,7 +31,7 @@ final class Dispatch {
         for (Request request : queue) {
             request.waitsFor.clear();
             if (request.claims.isEmpty()
-                    && request.barcodes.stream().allMatch(barcode -> canGo(request, barcode, present))) {
+                    && request.barcodes.stream().allMatch(barcode -> canServe(request, barcode, present))) {
                 serve(request);
                 keptBarcodes.addAll(request.barcodes);
             }
@@ -56,7 +56,7 @@ final class Dispatch {
      * Returns whether a request can still be served for a cartridge. If not, the thread that made the request is about
      * to end it.
      */
-    private boolean canGo(Request request, String barcode, Predicate<String> present) {
+    private boolean canServe(Request request, String barcode, Predicate<String> present) {
         return request.goal == Goal.TAKE_OUT
                 ? present.test(barcode) && holderOf(barcode) != null
                 : (barcode.isEmpty() || present.test(barcode))

@@ -40,7 +40,7 @@ final class Health {
         bays.change(() -> {
             switch (e.kind()) {
                 case WRONG_MEDIUM -> bay.refused.add(barcode);
-                case RESERVED -> takeOut(bay, String.valueOf(e.getMessage()), REOPEN_NANOS);
+                case RESERVED -> takeOutOfService(bay, String.valueOf(e.getMessage()), REOPEN_NANOS);
                 case MEDIUM_ERROR, POSITION_LOST -> bay.errors++;
                 default -> bay.errors += e.reaction() == Reaction.DRIVE ? 1 : 0;
             }
@@ -89,11 +89,11 @@ final class Health {
      * Clears the doubts about a cartridge after a mount with a clear outcome. If the cartridge has worked, blames the
      * drives that failed with it before.
      */
-    void settle(Bay bay, String barcode, boolean worked) {
+    void clearDoubts(Bay bay, String barcode, boolean worked) {
         List<Bay> before = bays.read(() -> Objects.requireNonNullElse(bays.doubts.remove(barcode), List.<Bay>of()));
         for (Bay other : worked ? before.stream().distinct().toList() : List.<Bay>of()) {
             if (!other.equals(bay)) {
-                strike(
+                countStrike(
                         other,
                         new IOException("it has failed with the cartridge " + barcode + ", which works in " + bay
                                 + "; clean it"));
@@ -105,10 +105,11 @@ final class Health {
      * Counts a failure against a drive, and takes the drive out of service after several in a row. The bay need not be
      * claimed.
      */
-    void strike(Bay bay, IOException why) {
+    void countStrike(Bay bay, IOException why) {
         bays.change(() -> {
             if (++bay.strikes >= MAX_STRIKES) {
-                takeOut(bay, "failed " + bay.strikes + " times in a row; last: " + why.getMessage(), REST_NANOS);
+                takeOutOfService(
+                        bay, "failed " + bay.strikes + " times in a row; last: " + why.getMessage(), REST_NANOS);
             }
         });
     }
@@ -122,7 +123,7 @@ final class Health {
             bay.drive();
             return true;
         } catch (IOException e) {
-            bays.change(() -> takeOut(bay, String.valueOf(e.getMessage()), REOPEN_NANOS));
+            bays.change(() -> takeOutOfService(bay, String.valueOf(e.getMessage()), REOPEN_NANOS));
             return false;
         }
     }
@@ -131,7 +132,7 @@ final class Health {
         boolean unreachable = bay.device().isClosed();
         bays.change(() -> {
             bay.errors++;
-            takeOut(bay, "cannot be emptied: " + why.getMessage(), unreachable ? REOPEN_NANOS : REST_NANOS);
+            takeOutOfService(bay, "cannot be emptied: " + why.getMessage(), unreachable ? REOPEN_NANOS : REST_NANOS);
             if (!bay.barcode.isEmpty() && !bay.cleaning) {
                 String text = "it does not come out of " + bay + ": " + why.getMessage();
                 logStuck(bay.barcode, text);
@@ -183,7 +184,7 @@ final class Health {
         }
     }
 
-    private void takeOut(Bay bay, String why, long nanos) {
+    private void takeOutOfService(Bay bay, String why, long nanos) {
         if (bay.problem.isEmpty() && !bays.closed) {
             bays.log(bay + " is out of service: " + why);
         }

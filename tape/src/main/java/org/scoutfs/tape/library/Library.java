@@ -67,7 +67,7 @@ public final class Library implements AutoCloseable {
     }
 
     /** Sets the spelling of a barcode. From now on it is used whether or not the library reports the media id. */
-    public void spell(String barcode) {
+    public void addSpelling(String barcode) {
         bays.spellings.add(barcode);
         if (bays.read(() -> bays.stock.hasOtherSpelling(barcode))) {
             bays.respelled.set(true);
@@ -209,7 +209,7 @@ public final class Library implements AutoCloseable {
     public List<String> importAll() throws IOException {
         poller.begin();
         retryStuck();
-        return loader.takeIn(false);
+        return loader.importFromMailSlots(false);
     }
 
     /**
@@ -263,7 +263,7 @@ public final class Library implements AutoCloseable {
     }
 
     private void refreshUnless(boolean current, BooleanSupplier cancel) throws IOException {
-        bays.requireGoingOn(cancel);
+        bays.throwIfCancelled(cancel);
         poller.begin();
         if (!current) {
             loader.refresh(cancel);

@@ -36,7 +36,7 @@ sealed interface Loader permits Robot, Operator {
     void unmounted(Bay bay, boolean labelled);
 
     /** Imports cartridges from the mail slots, and returns their barcodes. */
-    List<String> takeIn(boolean onlyWanted) throws IOException;
+    List<String> importFromMailSlots(boolean onlyWanted) throws IOException;
 
     /** Exports a cartridge that the caller found in no drive. Returns false if it has been loaded into one again. */
     boolean export(String barcode, BooleanSupplier cancel) throws IOException;

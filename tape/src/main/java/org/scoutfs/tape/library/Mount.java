@@ -123,12 +123,12 @@ public final class Mount implements AutoCloseable {
             }
             loader.unmounted(bay, inserted);
             if (failure != null) {
-                health.strike(bay, failure);
+                health.countStrike(bay, failure);
             }
             if (doubted && !damaged) {
                 health.doubt(bay, barcode);
             } else if (damaged || !hasFailed) {
-                health.settle(bay, barcode, !damaged);
+                health.clearDoubts(bay, barcode, !damaged);
             }
         } finally {
             bays.change(() -> {

@@ -56,7 +56,7 @@ final class Mounter {
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            bays.requireGoingOn(Loader.NEVER);
+            bays.throwIfCancelled(Loader.NEVER);
             throw blameCartridge(request, e);
         } finally {
             leave(request);
@@ -97,7 +97,7 @@ final class Mounter {
             } catch (TapeException | MoveException e) {
                 failure = e;
             }
-            bays.requireGoingOn(cancel);
+            bays.throwIfCancelled(cancel);
             // Any failure gets a second attempt: after a reset, a drive threads the cartridge that it had ejected.
             if (attempt >= (failure instanceof TapeException e && Health.isTransient(e) ? Health.ATTEMPTS : 2)) {
                 health.stuckInDrive(bay, failure);
@@ -212,7 +212,7 @@ final class Mounter {
                     return false;
                 }
             } catch (TapeException | MoveException e) {
-                bays.requireGoingOn(cancel);
+                bays.throwIfCancelled(cancel);
                 failures.put(claim, e);
                 bays.change(() -> request.excluded(claim.barcode()).add(claim.bay()));
                 if ((e instanceof MoveException ? e.getCause() : e) instanceof TapeException cause) {
@@ -256,7 +256,7 @@ final class Mounter {
     private List<Mount> handOver(Request request) throws IOException {
         failures.forEach((claim, why) -> {
             if (!bays.read(() -> claim.bay().refused.contains(claim.barcode()))) {
-                health.strike(claim.bay(), why);
+                health.countStrike(claim.bay(), why);
             }
         });
         List<Mount> mounts = new ArrayList<>();

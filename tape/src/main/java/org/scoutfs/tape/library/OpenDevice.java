@@ -65,7 +65,7 @@ final class OpenDevice implements ScsiDevice {
             }
             return result;
         } finally {
-            release();
+            dropReference();
         }
     }
 
@@ -73,7 +73,7 @@ final class OpenDevice implements ScsiDevice {
     @Override
     public void close() {
         if (!closed.getAndSet(true)) {
-            release();
+            dropReference();
         }
     }
 
@@ -85,11 +85,11 @@ final class OpenDevice implements ScsiDevice {
         return sense.key() == Sense.Key.UNIT_ATTENTION && sense.asc() != 0x2a && sense.asc() != 0x5d;
     }
 
-    private void release() {
+    private void dropReference() {
         if (uses.decrementAndGet() == 0) {
             try (device) {
                 if (reserved) {
-                    new Reservation(device, clock).release();
+                    new Reservation(device, clock).end();
                 }
             } catch (IOException _) {
                 // Closing writes nothing, so nothing is lost.

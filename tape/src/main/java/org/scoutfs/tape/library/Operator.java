@@ -50,7 +50,7 @@ final class Operator implements Loader {
                 try {
                     inspectPastResets(bay, cancel);
                 } finally {
-                    bays.release(bay);
+                    bays.unclaim(bay);
                 }
             }
         } catch (InterruptedIOException e) {
@@ -114,7 +114,7 @@ final class Operator implements Loader {
     }
 
     @Override
-    public List<String> takeIn(boolean onlyWanted) throws IOException {
+    public List<String> importFromMailSlots(boolean onlyWanted) throws IOException {
         refresh(NEVER);
         return List.of();
     }
@@ -180,7 +180,7 @@ final class Operator implements Loader {
             if (full && (!bay.full || !barcode.equals(bay.barcode) && !bay.mounted)) {
                 bays.loads++;
             }
-            bays.holds(bay, full, barcode);
+            bays.setCartridge(bay, full, barcode);
             bays.stock.found(barcode.isEmpty() ? Set.of() : Set.of(barcode));
             bays.stock.leftOut = full && barcode.isEmpty()
                     ? List.of(new Stock.LeftOut(

@@ -139,7 +139,7 @@ final class Picker {
                 if (device != null && Health.needsReopening(e)) {
                     device.close();
                 }
-                bays.requireGoingOn(cancel);
+                bays.throwIfCancelled(cancel);
                 if (attempt == Health.ATTEMPTS || e instanceof TapeException tape && !Health.isTransient(tape)) {
                     bays.change(() -> {
                         bays.known = false;
@@ -211,7 +211,7 @@ final class Picker {
             Bay bay = new Bay(found, devices, bays.clock);
             bays.change(() -> {
                 bays.all.add(bay);
-                show(now, bay);
+                updateBay(now, bay);
             });
         }
         if (!bays.all.isEmpty()) {
@@ -239,7 +239,7 @@ final class Picker {
     private void publish(Inventory now, String problem) {
         Inventory.Usable usable = now.usable(bays.all);
         bays.change(() -> {
-            bays.all.forEach(bay -> show(now, bay));
+            bays.all.forEach(bay -> updateBay(now, bay));
             usable.leftOut().stream()
                     .filter(one -> !bays.stock.leftOut.contains(one))
                     .map(Stock.LeftOut::text)
@@ -253,9 +253,9 @@ final class Picker {
         });
     }
 
-    private void show(Inventory now, Bay bay) {
+    private void updateBay(Inventory now, Bay bay) {
         Element element = now.elementOf(bay).orElse(null);
-        bays.holds(bay, element != null && element.full(), element == null ? "" : element.barcode());
+        bays.setCartridge(bay, element != null && element.full(), element == null ? "" : element.barcode());
         bay.cleaning = element != null && element.cleaning();
         if (bay.cleaning) {
             bay.alerts.cleaned();

@@ -75,13 +75,13 @@ final class Poller {
                         .toList()));
         try {
             loader.refresh(Loader.NEVER);
-            takeInWanted();
+            importWanted();
             for (Bay bay : bays.all) {
                 if (bays.claimIf(bay, () -> isDueForRetry(bay) || isDueForEmptying(bay))) {
                     try {
-                        tend(bay);
+                        emptyOrRetry(bay);
                     } finally {
-                        bays.release(bay);
+                        bays.unclaim(bay);
                     }
                 }
             }
@@ -90,11 +90,11 @@ final class Poller {
         }
     }
 
-    private void takeInWanted() {
+    private void importWanted() {
         String failure = "";
         try {
             if (bays.read(() -> bays.wanted().stream().anyMatch(bays.stock.inMailSlots::contains))) {
-                loader.takeIn(true);
+                loader.importFromMailSlots(true);
             }
         } catch (IOException e) {
             failure = "a wanted cartridge stays in its mail slot: " + e.getMessage();
@@ -106,7 +106,7 @@ final class Poller {
         importFailure = line;
     }
 
-    private void tend(Bay bay) throws IOException {
+    private void emptyOrRetry(Bay bay) throws IOException {
         boolean failed = bays.read(() -> !bay.problem.isEmpty());
         // Without a robot, a cartridge is not ejected just because its drive had failed.
         boolean empties = bay.full && (!failed || loader instanceof Robot);

@@ -100,7 +100,7 @@ final class Robot implements Loader {
     public void unmounted(Bay bay, boolean labelled) {}
 
     @Override
-    public List<String> takeIn(boolean onlyWanted) throws IOException {
+    public List<String> importFromMailSlots(boolean onlyWanted) throws IOException {
         List<String> taken = new ArrayList<>();
         for (Element mail : picker.refresh(!onlyWanted, NEVER).inMailSlots()) {
             if (!onlyWanted || bays.wanted().contains(mail.barcode())) {

@@ -58,7 +58,7 @@ final class Stock {
         found = barcodes;
         stuck.keySet().retainAll(barcodes);
         loadFailures.keySet().retainAll(barcodes);
-        renew();
+        updatePresent();
     }
 
     boolean hasOtherSpelling(String barcode) {
@@ -67,7 +67,7 @@ final class Stock {
 
     void stickInDrive(String barcode, String why, long retryNanos) {
         stuck.put(barcode, new Stuck(why, retryNanos, true));
-        renew();
+        updatePresent();
     }
 
     /**
@@ -80,7 +80,7 @@ final class Stock {
                 before == null ? 0 : Math.min(MAX_DOUBLINGS, before.doublings + (before.goodLoads < goodLoads ? 1 : 0));
         loadFailures.put(barcode, new LoadFailures(doublings, goodLoads));
         stuck.put(barcode, new Stuck(why, now + (restNanos << doublings), false));
-        renew();
+        updatePresent();
     }
 
     void loaded(String barcode) {
@@ -92,13 +92,13 @@ final class Stock {
     void unstick(String barcode) {
         if (stuck.containsKey(barcode) && stuck.get(barcode).inDrive) {
             stuck.remove(barcode);
-            renew();
+            updatePresent();
         }
     }
 
     void retryAll() {
         stuck.values().removeIf(one -> !one.inDrive);
-        renew();
+        updatePresent();
     }
 
     /** Allows stuck cartridges whose pause is over to be tried again, except those in failed drives. */
@@ -106,7 +106,7 @@ final class Stock {
         if (stuck.entrySet()
                 .removeIf(
                         entry -> now - entry.getValue().retryNanos >= 0 && !inFailedDrives.contains(entry.getKey()))) {
-            renew();
+            updatePresent();
         }
     }
 
@@ -145,7 +145,7 @@ final class Stock {
         wantedNanos.values().removeIf(since -> now - since > WANTED_NANOS);
     }
 
-    private void renew() {
+    private void updatePresent() {
         Set<String> barcodes = new TreeSet<>(found);
         barcodes.removeAll(stuck.keySet());
         present = Collections.unmodifiableSet(barcodes);

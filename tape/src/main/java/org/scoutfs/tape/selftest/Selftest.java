@@ -52,7 +52,7 @@ public final class Selftest {
     private final Stop stop;
     private final BiConsumer<String, String> report;
     private final Noise noise;
-    private final List<TarFile> archives = new ArrayList<>();
+    private final List<TarFile> tarFiles = new ArrayList<>();
     private long files;
     private long writtenBytes;
 
@@ -140,8 +140,8 @@ public final class Selftest {
     private void readByNumber(Cartridge cartridge) throws IOException {
         long start = now();
         long readBytes = 0;
-        for (TarFile tarFile : archives) {
-            TarLocation location = tarFile.place();
+        for (TarFile tarFile : tarFiles) {
+            TarLocation location = tarFile.location();
             TarLocation numberOnly = new TarLocation(
                     location.labelling(), location.fileNumber(), location.id(), TarLocation.UNKNOWN, location.blocks());
             for (Member member : tarFile.members()) {
@@ -157,9 +157,9 @@ public final class Selftest {
     /** Tests LOCATE on the drive directly, because {@link Cartridge} would silently correct a wrong LOCATE. */
     private void locate(Label label) throws IOException {
         List<Long> nanos = new ArrayList<>();
-        for (TarFile tarFile : archives.reversed()) {
+        for (TarFile tarFile : tarFiles.reversed()) {
             stop.check();
-            TarLocation location = tarFile.place();
+            TarLocation location = tarFile.location();
             long start = now();
             if (location.position() == TarLocation.UNKNOWN || !drive.locate(location.position())) {
                 report.accept("read by LOCATE", "not supported");
@@ -175,8 +175,8 @@ public final class Selftest {
             }
         }
         Cartridge cartridge = Cartridge.open(drive, STORE);
-        for (TarFile tarFile : archives.reversed()) {
-            verify(cartridge, tarFile.place(), tarFile.members().getFirst());
+        for (TarFile tarFile : tarFiles.reversed()) {
+            verify(cartridge, tarFile.location(), tarFile.members().getFirst());
         }
         report.accept("read by LOCATE", nanos.size() + " archives, longest seek " + seconds(Collections.max(nanos)));
     }
@@ -208,8 +208,8 @@ public final class Selftest {
             addSmallFiles(appender);
             appender.confirm();
         }
-        for (Member member : archives.getLast().members()) {
-            verify(cartridge, archives.getLast().place(), member);
+        for (Member member : tarFiles.getLast().members()) {
+            verify(cartridge, tarFiles.getLast().location(), member);
         }
         report.accept("append", since(start));
 
@@ -219,9 +219,10 @@ public final class Selftest {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        if (!found.equals(archives.stream().map(tarFile -> tarFile.place().id()).toList())) {
+        if (!found.equals(
+                tarFiles.stream().map(tarFile -> tarFile.location().id()).toList())) {
             throw new IOException(drive.name() + ": the " + found.size() + " tar files on the cartridge are not the "
-                    + archives.size() + " that were written");
+                    + tarFiles.size() + " that were written");
         }
         report.accept("scan", found.size() + " sound archives with " + files + " files");
     }
@@ -229,10 +230,10 @@ public final class Selftest {
     private long idOf(TapeFile file) {
         try {
             stop.check();
-            if (file.state() != TapeFile.State.SOUND || file.archive() == null) {
+            if (file.state() != TapeFile.State.SOUND || file.tarFile() == null) {
                 throw new IOException(drive.name() + ": tape file " + file.number() + " is bad: " + file.problem());
             }
-            return file.archive().place().id();
+            return file.tarFile().location().id();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -247,10 +248,10 @@ public final class Selftest {
                 Math.min(archiveBytes, usual.archiveBytes()),
                 usual.batchBytes(),
                 usual.ringBlocks());
-        TarLocation last = archives.isEmpty()
-                ? cartridge.label().place()
-                : archives.getLast().place();
-        return cartridge.append(host, last, STORE, limits, archives::add);
+        TarLocation last = tarFiles.isEmpty()
+                ? cartridge.label().location()
+                : tarFiles.getLast().location();
+        return cartridge.append(host, last, STORE, limits, tarFiles::add);
     }
 
     private void addSmallFiles(Appender appender) throws IOException {

@@ -50,7 +50,7 @@ public final class LibraryFolder implements ScsiBus {
     private static final String CHANGER = "changer";
     private static final String DRIVE = "drive";
     private static final Pattern SETTINGS = Pattern.compile("drives (\\d{1,2})\\s+cartridge_bytes (\\d{1,15})\\s*");
-    private static final Pattern PLACE = Pattern.compile("(\\d{1,5}) (\\S+)");
+    private static final Pattern ADDRESS_LINE = Pattern.compile("(\\d{1,5}) (\\S+)");
     private static final Pattern BARCODE = Pattern.compile("[A-Za-z0-9_-]{1,32}");
 
     /** The space after the early warning. It is enough for the largest piece of a file. */
@@ -157,7 +157,7 @@ public final class LibraryFolder implements ScsiBus {
                     host,
                     new SimulatedLibrary(host, Timing.NONE, settings.drives, SLOTS, MAIL_SLOTS),
                     settings);
-            readPlaces(begun);
+            readAddresses(begun);
             return begun;
         } catch (IOException | RuntimeException e) {
             try (lockFile;
@@ -167,11 +167,11 @@ public final class LibraryFolder implements ScsiBus {
         }
     }
 
-    private void readPlaces(Session open) throws IOException {
+    private void readAddresses(Session open) throws IOException {
         Path file = folder.resolve("places");
         Set<String> barcodes = barcodes();
         for (String line : Files.exists(file) ? Files.readAllLines(file, ISO_8859_1) : List.<String>of()) {
-            Matcher place = PLACE.matcher(line);
+            Matcher place = ADDRESS_LINE.matcher(line);
             if (place.matches() && barcodes.remove(place.group(2))) {
                 int address = Integer.parseInt(place.group(1));
                 int drive = address - SimulatedLibrary.FIRST_DRIVE;
@@ -184,11 +184,11 @@ public final class LibraryFolder implements ScsiBus {
         }
     }
 
-    private void writePlaces(Session open) throws IOException {
+    private void writeAddresses(Session open) throws IOException {
         Path next = folder.resolve("places.new");
         Files.write(
                 next,
-                open.library.places().entrySet().stream()
+                open.library.cartridgesByAddress().entrySet().stream()
                         .map(place -> place.getKey() + " " + place.getValue().barcode())
                         .toList());
         Files.move(next, folder.resolve("places"), StandardCopyOption.ATOMIC_MOVE);
@@ -197,13 +197,13 @@ public final class LibraryFolder implements ScsiBus {
     /** Inserts and removes cartridges to match the folders that an operator has moved in or out. */
     private void followFolder(Session open) throws IOException {
         Set<String> barcodes = barcodes();
-        for (SimulatedCartridge cartridge : open.library.places().values()) {
+        for (SimulatedCartridge cartridge : open.library.cartridgesByAddress().values()) {
             if (!barcodes.remove(cartridge.barcode())) {
                 open.library.remove(cartridge);
             }
         }
         for (String barcode : barcodes.stream()
-                .limit(Math.max(0, SLOTS - open.library.places().size()))
+                .limit(Math.max(0, SLOTS - open.library.cartridgesByAddress().size()))
                 .toList()) {
             open.library.insert(cartridge(open, barcode));
         }
@@ -258,7 +258,7 @@ public final class LibraryFolder implements ScsiBus {
                 }
                 Result result = model.execute(cdb, direction, data, timeout);
                 if (name.equals(CHANGER) && cdb[0] == (byte) 0xa5) {
-                    writePlaces(open);
+                    writeAddresses(open);
                 }
                 return result;
             } catch (UncheckedIOException e) {

@@ -81,7 +81,7 @@ final class Replies {
     }
 
     /** Lets simulated time pass. Like a real command in flight, the wait is not ended by an interrupt. */
-    static void pass(HostClock clock, long nanos) {
+    static void passTime(HostClock clock, long nanos) {
         long end = clock.nanoTime() + nanos;
         if (nanos > 0) {
             Uninterruptibly.await(() -> clock.sleep(end - clock.nanoTime()));

@@ -130,7 +130,7 @@ public final class SimulatedDrive implements ScsiDevice {
         });
     }
 
-    public boolean hasFaultToCome() {
+    public boolean hasPendingFault() {
         return fault != null;
     }
 
@@ -256,7 +256,7 @@ public final class SimulatedDrive implements ScsiDevice {
                 return answer(port, cdb, data);
             }
             fault = null;
-            return suffer(now, port, cdb, data);
+            return injectFault(now, port, cdb, data);
         } finally {
             lock.unlock();
         }
@@ -292,7 +292,7 @@ public final class SimulatedDrive implements ScsiDevice {
         return tape;
     }
 
-    private Result suffer(Fault now, int port, byte[] cdb, MemorySegment data) throws IOException {
+    private Result injectFault(Fault now, int port, byte[] cdb, MemorySegment data) throws IOException {
         switch (now) {
             case RESET -> {
                 reset(true);
@@ -463,7 +463,7 @@ public final class SimulatedDrive implements ScsiDevice {
         }
         if (load) {
             Transport tape = transport == null ? thread(cartridge) : transport;
-            Replies.pass(host.clock(), readyNanos - host.clock().nanoTime());
+            Replies.passTime(host.clock(), readyNanos - host.clock().nanoTime());
             return locate(tape, 0);
         }
         if (cartridge.stuck) {
@@ -485,7 +485,7 @@ public final class SimulatedDrive implements ScsiDevice {
         Recorded object = tape.cartridge.objects.get(tape.position);
         int length = Math.min(asked, object.length());
         boolean readable = tape.cartridge.read(tape.position, into.asSlice(0, length));
-        tape.readOn();
+        tape.readPast();
         if (!readable) {
             return check(0x3_11_00, 0, asked, 0);
         }

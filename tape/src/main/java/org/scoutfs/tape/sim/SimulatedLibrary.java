@@ -128,7 +128,7 @@ public final class SimulatedLibrary implements ScsiDevice {
     }
 
     /** Returns the cartridges by their addresses. */
-    SortedMap<Integer, SimulatedCartridge> places() {
+    SortedMap<Integer, SimulatedCartridge> cartridgesByAddress() {
         SortedMap<Integer, SimulatedCartridge> places = new TreeMap<>(shelved);
         for (int i = 0; i < drives.size(); i++) {
             SimulatedCartridge loaded = drives.get(i).cartridge();
@@ -278,13 +278,13 @@ public final class SimulatedLibrary implements ScsiDevice {
                 return answer(cdb, data);
             }
             fault = null;
-            return suffer(now, cdb, data);
+            return injectFault(now, cdb, data);
         } finally {
             lock.unlock();
         }
     }
 
-    private Result suffer(Fault now, byte[] cdb, MemorySegment data) throws IOException {
+    private Result injectFault(Fault now, byte[] cdb, MemorySegment data) throws IOException {
         if (now == Fault.RESET) {
             attention = Replies.WAS_RESET;
         }
@@ -342,7 +342,7 @@ public final class SimulatedLibrary implements ScsiDevice {
         if (source != null && source.isThreaded()) {
             return check(0x5_3b_90);
         }
-        Replies.pass(host.clock(), Timing.nanos(timing.robotSeconds()));
+        Replies.passTime(host.clock(), Timing.nanos(timing.robotSeconds()));
         if (cartridge.stuck || source != null && source.isThreaded()) {
             return check(0x4_15_01);
         }

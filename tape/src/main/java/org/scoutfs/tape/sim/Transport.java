@@ -72,14 +72,14 @@ final class Transport {
         drainedNanos = Math.max(now, drainedNanos) + timing.streamNanos(from, bytes(), cartridge.capacityBytes);
         buffer.add(drainedNanos);
         if (bytes() - streamStartBytes > timing.bufferBytes()) {
-            Replies.pass(clock, drainedNanos - now - Timing.nanos(timing.bufferBytes() / timing.bytesPerSecond()));
+            Replies.passTime(clock, drainedNanos - now - Timing.nanos(timing.bufferBytes() / timing.bytesPerSecond()));
         }
         dropWritten();
     }
 
     void flush() {
         if (streaming) {
-            Replies.pass(clock, Math.max(0, drainedNanos - clock.nanoTime()) + Timing.nanos(timing.flushSeconds()));
+            Replies.passTime(clock, Math.max(0, drainedNanos - clock.nanoTime()) + Timing.nanos(timing.flushSeconds()));
         }
         buffer.clear();
         cartridge.flushed = cartridge.size();
@@ -107,22 +107,22 @@ final class Transport {
     }
 
     /** Moves past the next block or filemark at reading speed. */
-    void readOn() {
+    void readPast() {
         long from = bytes();
         position++;
         transferredBytes += bytes() - from;
-        Replies.pass(clock, timing.streamNanos(from, bytes(), cartridge.capacityBytes));
+        Replies.passTime(clock, timing.streamNanos(from, bytes(), cartridge.capacityBytes));
     }
 
     void seek(int to) {
         flush();
-        Replies.pass(clock, timing.seekNanos(bytes(), cartridge.bytesBefore(to), cartridge.capacityBytes));
+        Replies.passTime(clock, timing.seekNanos(bytes(), cartridge.bytesBefore(to), cartridge.capacityBytes));
         position = to;
     }
 
     void unthread() {
         seek(0);
-        Replies.pass(clock, timing.unloadNanos(transferredBytes));
+        Replies.passTime(clock, timing.unloadNanos(transferredBytes));
     }
 
     /**

@@ -141,7 +141,7 @@ class AppendTest {
             assertThatThrownBy(appender::confirm).isInstanceOf(TapeException.class);
             assertThatThrownBy(appender::confirm).isInstanceOf(IllegalStateException.class);
         }
-        assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
+        assertThat(bench.scan()).map(TapeFile::tarFile).isEqualTo(bench.confirmed);
     }
 
     @Test
@@ -149,7 +149,7 @@ class AppendTest {
         List<MadeFile> files = bench.label().writeArchives(3);
         bench.confirmed.subList(1, 3).clear();
         assertReportsUnknown();
-        bench.cartridge.scan(bench.last(), found -> bench.confirmed.add(found.archive()));
+        bench.cartridge.scan(bench.last(), found -> bench.confirmed.add(found.tarFile()));
         files.addAll(bench.writeArchives(1));
         bench.assertHas(files);
     }
@@ -158,7 +158,7 @@ class AppendTest {
     @ValueSource(ints = {1, 2, 3, 8, 9})
     void overwritesNoUnknownArchiveThatIsOnlyDamaged(int fromTheEnd) throws IOException {
         bench.label().writeArchives(2);
-        assertThat(bench.confirmed.removeLast().place().blocks()).isGreaterThanOrEqualTo(8);
+        assertThat(bench.confirmed.removeLast().location().blocks()).isGreaterThanOrEqualTo(8);
         bench.tape.damage(bench.tape.size() - fromTheEnd);
         assertReportsUnknown();
     }
@@ -184,7 +184,7 @@ class AppendTest {
         bench.device.reconnect();
         assertThat(bench.scan()).map(TapeFile::state).containsExactly(TapeFile.State.SOUND, TapeFile.State.TORN);
         files.addAll(bench.writeArchives(1));
-        assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
+        assertThat(bench.scan()).map(TapeFile::tarFile).isEqualTo(bench.confirmed);
         bench.assertHas(files);
     }
 
@@ -211,8 +211,8 @@ class AppendTest {
                 added = appender.add(transfer);
                 appender.confirm();
             }
-            assertThat(next.scan()).map(TapeFile::archive).isEqualTo(next.confirmed);
-            next.confirmed.forEach(archive -> pieces.addAll(archive.members()));
+            assertThat(next.scan()).map(TapeFile::tarFile).isEqualTo(next.confirmed);
+            next.confirmed.forEach(tarFile -> pieces.addAll(tarFile.members()));
             next.readInto(read, file.file);
         }
         assertThat(cartridges).isGreaterThan(2);

@@ -48,8 +48,8 @@ final class Bench {
 
     TarLocation last() {
         return confirmed.isEmpty()
-                ? cartridge.label().place()
-                : confirmed.getLast().place();
+                ? cartridge.label().location()
+                : confirmed.getLast().location();
     }
 
     Appender append(Limits limits) throws IOException {
@@ -82,18 +82,18 @@ final class Bench {
     }
 
     /** Copies a member to its place in the file. */
-    void readInto(byte[] file, TarFile archive, Member member) throws IOException {
+    void readInto(byte[] file, TarFile tarFile, Member member) throws IOException {
         cartridge.read(
-                archive.place(),
+                tarFile.location(),
                 member,
                 (offset, bytes) -> MemorySegment.ofArray(file).asSlice(offset).copyFrom(bytes));
     }
 
     void readInto(byte[] bytes, SourceFile file) throws IOException {
-        for (TarFile archive : confirmed) {
-            for (Member member : archive.members()) {
+        for (TarFile tarFile : confirmed) {
+            for (Member member : tarFile.members()) {
                 if (member.file().equals(file) && !member.isVoid()) {
-                    readInto(bytes, archive, member);
+                    readInto(bytes, tarFile, member);
                 }
             }
         }

@@ -71,7 +71,7 @@ final class FailingSite {
     boolean runWith(Fault fault, int afterCommands) throws IOException {
         device.failAfter(afterCommands, fault);
         finish();
-        boolean struck = !device.hasFaultToCome();
+        boolean struck = !device.hasPendingFault();
         check();
         return struck;
     }
@@ -124,7 +124,7 @@ final class FailingSite {
     private boolean fill(Volume volume, Drive drive) throws IOException {
         Cartridge cartridge = open(volume, drive);
         try (Appender appender =
-                cartridge.append(host, volume.last, "site", limits, archive -> record(volume, archive))) {
+                cartridge.append(host, volume.last, "site", limits, tarFile -> record(volume, tarFile))) {
             for (MadeFile file : files) {
                 if (killed) {
                     return true;
@@ -151,7 +151,7 @@ final class FailingSite {
             cartridge = Cartridge.label(drive, Label.create(host, Bench.STORE, volume.tape.barcode(), Bench.BLOCK));
         }
         if (volume.last == null) {
-            volume.last = cartridge.label().place();
+            volume.last = cartridge.label().location();
         }
         return cartridge;
     }
@@ -178,7 +178,7 @@ final class FailingSite {
         for (TapeFile file : found) {
             see("found " + file.state());
             if (file.state() == TapeFile.State.SOUND) {
-                record(volume, file.archive());
+                record(volume, file.tarFile());
             } else if (file.state() != TapeFile.State.TORN) {
                 return false;
             }
@@ -186,8 +186,8 @@ final class FailingSite {
         return true;
     }
 
-    private void record(Volume volume, TarFile archive) {
-        volume.confirmed.add(archive);
+    private void record(Volume volume, TarFile tarFile) {
+        volume.confirmed.add(tarFile);
         if (kills > 0 && random.nextInt(8) == 0) {
             kills--;
             killed = true;
@@ -195,8 +195,8 @@ final class FailingSite {
         if (killed) {
             return;
         }
-        volume.last = archive.place();
-        for (Member member : archive.members()) {
+        volume.last = tarFile.location();
+        for (Member member : tarFile.members()) {
             List<Member> pieces = piecesOf(member.file());
             if (!member.isVoid() && member.piece() == pieces.size()) {
                 pieces.add(member);
@@ -248,14 +248,14 @@ final class FailingSite {
     private static void readAll(Cartridge cartridge, Volume volume, Map<SourceFile, byte[]> read) throws IOException {
         List<TapeFile> found = new ArrayList<>();
         cartridge.scan(found::add);
-        for (TarFile archive : volume.confirmed.reversed()) {
-            int number = archive.place().fileNumber();
-            assertThat(found.get(number - 1)).isEqualTo(new TapeFile(number, TapeFile.State.SOUND, archive, ""));
-            for (Member member : archive.members()) {
+        for (TarFile tarFile : volume.confirmed.reversed()) {
+            int number = tarFile.location().fileNumber();
+            assertThat(found.get(number - 1)).isEqualTo(new TapeFile(number, TapeFile.State.SOUND, tarFile, ""));
+            for (Member member : tarFile.members()) {
                 MemorySegment into = MemorySegment.ofArray(read.get(member.file()));
                 if (!member.isVoid()) {
                     cartridge.read(
-                            archive.place(),
+                            tarFile.location(),
                             member,
                             (offset, bytes) -> into.asSlice(offset).copyFrom(bytes));
                 }

@@ -77,7 +77,7 @@ class PlainTarTest {
                     .isEmpty();
         }
 
-        assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
+        assertThat(bench.scan()).map(TapeFile::tarFile).isEqualTo(bench.confirmed);
     }
 
     private void assertSumsPass() throws Exception {
@@ -277,7 +277,7 @@ class PlainTarTest {
                         "files/failed: FAILED",
                         "files/pieces: FAILED open or read");
         assertThat(into.resolve("files/failed")).hasBinaryContent(new byte[9000]);
-        assertThat(bench.confirmed.stream().flatMap(archive -> archive.members().stream()))
+        assertThat(bench.confirmed.stream().flatMap(tarFile -> tarFile.members().stream()))
                 .filteredOn(Member::isVoid)
                 .map(Member::voidReason)
                 .containsExactly(

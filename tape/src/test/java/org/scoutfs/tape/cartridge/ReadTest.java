@@ -34,9 +34,9 @@ class ReadTest {
         host.close();
     }
 
-    private byte[] range(TarLocation place, Member member, long from, long to) throws IOException {
+    private byte[] range(TarLocation location, Member member, long from, long to) throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
-        bench.cartridge.read(place, member, from, to, (offset, bytes) -> {
+        bench.cartridge.read(location, member, from, to, (offset, bytes) -> {
             assertThat(offset).isEqualTo(from + read.size());
             read.writeBytes(bytes.toArray(ValueLayout.JAVA_BYTE));
         });
@@ -63,7 +63,7 @@ class ReadTest {
         assertThat(bench.device.count(SimulatedDrive.REWIND)).isEqualTo(rewinds);
         bench.assertHas(files.reversed());
         assertThat(bench.device.count(SimulatedDrive.REWIND) == rewinds).isEqualTo(drive.equals("all"));
-        assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
+        assertThat(bench.scan()).map(TapeFile::tarFile).isEqualTo(bench.confirmed);
     }
 
     @Test
@@ -94,23 +94,23 @@ class ReadTest {
     @Test
     void findsAnArchiveWhoseRecordedPositionIsWrong() throws IOException {
         List<MadeFile> files = bench.label().writeArchives(3);
-        TarFile archive = bench.confirmed.get(1);
-        TarLocation right = archive.place();
+        TarFile tarFile = bench.confirmed.get(1);
+        TarLocation right = tarFile.location();
         for (long position : new long[] {0, 2, right.position() - 1, right.position() + 1, 1 << 20}) {
             TarLocation wrong = new TarLocation(right.labelling(), 2, right.id(), position, right.blocks());
-            assertThat(range(wrong, archive.members().getFirst(), 0, 13_000)).isEqualTo(files.get(2).bytes);
+            assertThat(range(wrong, tarFile.members().getFirst(), 0, 13_000)).isEqualTo(files.get(2).bytes);
         }
     }
 
     @Test
     void givesNoByteOfAPartThatTheDriveHasChanged() throws IOException {
         bench.label().writeArchives(2);
-        TarFile archive = bench.confirmed.getFirst();
-        Member member = archive.members().getFirst();
+        TarFile tarFile = bench.confirmed.getFirst();
+        Member member = tarFile.members().getFirst();
         long at = member.offset() + 2048;
-        bench.tape.corrupt(archive.place().position() + at / Bench.BLOCK, (int) (at % Bench.BLOCK));
+        bench.tape.corrupt(tarFile.location().position() + at / Bench.BLOCK, (int) (at % Bench.BLOCK));
         assertThatThrownBy(() -> bench.cartridge.read(
-                        archive.place(),
+                        tarFile.location(),
                         member,
                         (offset, _) -> assertThat(offset).isZero()))
                 .isInstanceOf(WrongSumException.class)
@@ -121,21 +121,21 @@ class ReadTest {
     @Test
     void aBadBlockCostsOnlyWhatIsInIt() throws IOException {
         List<MadeFile> files = bench.label().writeArchives(2);
-        bench.tape.damage(bench.confirmed.get(0).place().position() + 1);
-        bench.tape.damage(bench.confirmed.get(1).place().position());
+        bench.tape.damage(bench.confirmed.get(0).location().position() + 1);
+        bench.tape.damage(bench.confirmed.get(1).location().position());
         for (int i = 0; i < 4; i += 2) {
             List<MadeFile> lost = List.of(files.get(i));
             bench.assertHas(List.of(files.get(i + 1)));
             assertThatThrownBy(() -> bench.assertHas(lost)).isInstanceOf(TapeException.class);
         }
-        assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
+        assertThat(bench.scan()).map(TapeFile::tarFile).isEqualTo(bench.confirmed);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 20})
     void scansOnBehindDamageAnywhere(int length) throws IOException {
         bench.label().writeArchives(6);
-        for (long first = 2; first <= bench.confirmed.get(1).place().position(); first++) {
+        for (long first = 2; first <= bench.confirmed.get(1).location().position(); first++) {
             Bench damaged = Bench.blank(host).label();
             damaged.writeArchives(6);
             if (length == 1 && first % 2 == 0) {
@@ -147,11 +147,11 @@ class ReadTest {
             List<TapeFile> found = damaged.scan();
             assertThat(found).hasSize(6);
             for (int i = 0; i < 6; i++) {
-                TarLocation place = damaged.confirmed.get(i).place();
-                boolean hit = first <= place.position() + place.blocks() && first + length > place.position();
+                TarLocation location = damaged.confirmed.get(i).location();
+                boolean hit = first <= location.position() + location.blocks() && first + length > location.position();
                 assertThat(found.get(i).state()).isEqualTo(hit ? DAMAGED : SOUND);
                 if (!hit) {
-                    assertThat(found.get(i).archive()).isEqualTo(damaged.confirmed.get(i));
+                    assertThat(found.get(i).tarFile()).isEqualTo(damaged.confirmed.get(i));
                 }
             }
         }
@@ -161,14 +161,14 @@ class ReadTest {
     @ValueSource(strings = {"header", "filemark", "header without LOCATE"})
     void aScanThatBeginsBehindADamagedArchiveFindsTheLaterOnes(String damage) throws IOException {
         bench.label().writeArchives(4);
-        TarLocation after = bench.confirmed.get(1).place();
+        TarLocation after = bench.confirmed.get(1).location();
         bench.tape.damage(after.position() + (damage.equals("filemark") ? after.blocks() : 0));
         if (damage.endsWith("LOCATE")) {
             bench.device.refuse(SimulatedDrive.LOCATE_10, SimulatedDrive.LOCATE_16);
         }
         List<TapeFile> found = new ArrayList<>();
         Throwable failure = catchThrowable(() -> bench.cartridge.scan(after, found::add));
-        assertThat(found).map(TapeFile::archive).isEqualTo(bench.confirmed.subList(2, 4));
+        assertThat(found).map(TapeFile::tarFile).isEqualTo(bench.confirmed.subList(2, 4));
         if (damage.startsWith("header")) {
             assertThat(failure).isInstanceOf(TapeException.class);
         }
@@ -179,9 +179,9 @@ class ReadTest {
         List<MadeFile> files = bench.label().writeArchives(2);
         bench.tape.damage(0);
         assertThatThrownBy(() -> Cartridge.open(bench.drive, Bench.STORE)).isInstanceOf(TapeException.class);
-        bench.cartridge = Cartridge.assume(bench.drive, bench.cartridge.label());
+        bench.cartridge = Cartridge.openWithoutLabel(bench.drive, bench.cartridge.label());
         bench.assertHas(files.reversed());
-        assertThat(bench.scan()).map(TapeFile::archive).isEqualTo(bench.confirmed);
+        assertThat(bench.scan()).map(TapeFile::tarFile).isEqualTo(bench.confirmed);
         assertThatThrownBy(() -> bench.append(Bench.TINY)).isInstanceOf(TapeException.class);
     }
 
@@ -190,7 +190,7 @@ class ReadTest {
         bench.label().writeArchives(2);
         int at = new String(bench.tape.tapeFile(1), ISO_8859_1).lastIndexOf(" uid=1234");
         bench.tape.corrupt(2 + at / Bench.BLOCK, at % Bench.BLOCK + 5);
-        assertThat(bench.scan()).map(TapeFile::archive).containsExactly(null, bench.confirmed.get(1));
+        assertThat(bench.scan()).map(TapeFile::tarFile).containsExactly(null, bench.confirmed.get(1));
     }
 
     @Test

@@ -124,13 +124,13 @@ class SiteTroublesTest {
             site.insert("A00001L9");
             site.insert("L9A00002");
             site.insert("A00003L8");
-            site.library.spell("A00002L9");
-            site.library.spell("A00003L9");
+            site.library.addSpelling("A00002L9");
+            site.library.addSpelling("A00003L9");
             assertThat(site.library.barcodes()).containsExactly("A00001L9", "A00002L9", "A00003L8");
             site.devices.setMediaIds(false);
             assertThat(site.library.importAll()).isEmpty();
             assertThat(site.library.barcodes()).contains("A00001");
-            site.library.spell("A00001L9");
+            site.library.addSpelling("A00001L9");
             site.use("A00001L9");
         });
     }

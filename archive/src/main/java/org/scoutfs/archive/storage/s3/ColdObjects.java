@@ -21,7 +21,7 @@ final class ColdObjects {
     /** The error code with which all servers that have cold classes refuse to read a cold object. */
     static final String CODE = "InvalidObjectState";
 
-    private static final String UNDER_WAY = "ongoing-request=\"true\"";
+    private static final String IN_PROGRESS = "ongoing-request=\"true\"";
     private static final String RESTORED = "ongoing-request=\"false\"";
     private static final String DEEP_ARCHIVE = "DEEP_ARCHIVE";
 
@@ -92,12 +92,12 @@ final class ColdObjects {
      * Returns the exception for a read that the server refused because the object is cold. For control data it also
      * orders the restore, because that data is small and nothing works without it.
      */
-    ColdObjectException refused(String name) throws IOException {
+    ColdObjectException onRefusedRead(String name) throws IOException {
         String advice = "";
         if (!name.startsWith(ObjectStorage.TABLES)
                 && ObjectStorage.CONTENTS.stream().noneMatch(name::startsWith)) {
             try {
-                order(name);
+                orderRestore(name);
                 advice = ", and its restore is ordered" + LIFECYCLE_ADVICE;
             } catch (RejectedObjectException e) {
                 advice = " (" + e.getMessage() + ")" + LIFECYCLE_ADVICE;
@@ -107,7 +107,7 @@ final class ColdObjects {
     }
 
     /** Orders the restore of an object. Sends no request while an earlier order of this process is not yet due. */
-    void order(String name) throws IOException {
+    void orderRestore(String name) throws IOException {
         if (now() < awaited.getOrDefault(name, Order.NONE).aboutSeconds) {
             return;
         }
@@ -115,10 +115,10 @@ final class ColdObjects {
         if (hasRestore(object, RESTORED)) {
             return;
         }
-        long about = now() + seconds(object);
+        long about = now() + restoreSeconds(object);
         long expiry = about + TimeUnit.DAYS.toSeconds(bucket.settings().restoreDays());
         try {
-            if (hasRestore(object, UNDER_WAY)) {
+            if (hasRestore(object, IN_PROGRESS)) {
                 awaited.putIfAbsent(name, new Order(0, 0, expiry));
             } else {
                 restore(name, object);
@@ -150,7 +150,7 @@ final class ColdObjects {
         }
         bucket.requests()
                 .send(
-                        "restore " + bucket.place(name),
+                        "restore " + bucket.describe(name),
                         () -> bucket.client()
                                 .restoreObject(request -> request.bucket(bucket.bucket())
                                         .key(bucket.key(name))
@@ -172,7 +172,7 @@ final class ColdObjects {
     }
 
     /** Returns the longest time that a restore takes according to Amazon. Other providers may differ. */
-    private long seconds(HeadObjectResponse object) {
+    private long restoreSeconds(HeadObjectResponse object) {
         boolean deep = isDeep(object);
         return switch (tier(object)) {
             case "Expedited" -> TimeUnit.MINUTES.toSeconds(5);

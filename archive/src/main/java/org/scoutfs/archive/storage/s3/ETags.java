@@ -11,7 +11,7 @@ final class ETags {
      * Returns an ETag in one form without spaces, whether it came from a header, a listing or a proxy that weakens
      * ETags. Returns an empty string for null.
      */
-    static String normal(@Nullable String etag) {
+    static String normalize(@Nullable String etag) {
         return etag == null ? "" : etag.replaceAll("^W/|[^!#-~]", "").toLowerCase(Locale.ROOT);
     }
 }

@@ -33,7 +33,7 @@ record Md5(byte[] bytes) {
      * Whether this checksum equals the ETag of a part, or of an object written with one request. It never does if the
      * server encrypts with external keys.
      */
-    boolean isOf(String etag) {
-        return ETags.normal(etag).equals(hex());
+    boolean matchesETag(String etag) {
+        return ETags.normalize(etag).equals(hex());
     }
 }

@@ -30,7 +30,7 @@ final class RefusedException extends IOException {
 
     /** Whether the server is failing or too busy, regardless of what the request was about. */
     boolean isOverload() {
-        return S3Failure.passes(status, code);
+        return S3Failure.isRetryable(status, code);
     }
 
     /** Whether the server does not support the request or one of its headers. Google reports that with status 400. */
@@ -47,7 +47,7 @@ final class RefusedException extends IOException {
      * Whether the condition of a request failed: the object exists, does not exist, has changed, or is being changed
      * right now.
      */
-    boolean isOtherThanExpected() {
+    boolean isConditionFailed() {
         return status == 412 || status == 304 || code.equals("ConditionalRequestConflict") || isMissingObject();
     }
 }

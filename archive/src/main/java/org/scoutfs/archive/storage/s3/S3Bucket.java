@@ -46,8 +46,8 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     }
 
     /** Returns the same bucket with fewer retries, for requests that must be answered soon. */
-    S3Bucket brief() {
-        return new S3Bucket(client, name, settings, requests.brief());
+    S3Bucket withFewTries() {
+        return new S3Bucket(client, name, settings, requests.withFewTries());
     }
 
     String key(String object) {
@@ -70,7 +70,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     }
 
     /** Returns the name of an object together with its bucket and prefix, for messages. */
-    String place(String object) {
+    String describe(String object) {
         return "'" + object + "' in " + name.place();
     }
 
@@ -90,7 +90,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         more.accept(request);
         PutObjectRequest built = request.build();
         return requests.send(
-                "write " + place(object),
+                "write " + describe(object),
                 () -> client.putObject(built, body(bytes, length)).eTag());
     }
 
@@ -101,7 +101,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     }
 
     Contents get(String object) throws IOException {
-        return requests.send("read " + place(object), () -> {
+        return requests.send("read " + describe(object), () -> {
             try (ResponseInputStream<GetObjectResponse> input =
                     client.getObject(request -> request.bucket(bucket()).key(key(object)))) {
                 GetObjectResponse response = input.response();
@@ -130,7 +130,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      */
     int read(String object, long position, byte[] to, int offset, int length) throws IOException {
         String range = "bytes=" + position + "-" + (position + length - 1);
-        return requests.send("read " + place(object), () -> {
+        return requests.send("read " + describe(object), () -> {
             try (ResponseInputStream<GetObjectResponse> input = client.getObject(
                     request -> request.bucket(bucket()).key(key(object)).range(range))) {
                 String got = input.response().contentRange();
@@ -159,7 +159,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     /** Returns the metadata of an object. If the request fails, the server's answer has no error code or message. */
     HeadObjectResponse head(String object) throws IOException {
         return requests.send(
-                "read the metadata of " + place(object),
+                "read the metadata of " + describe(object),
                 () -> client.headObject(request -> request.bucket(bucket()).key(key(object))));
     }
 

@@ -20,7 +20,7 @@ record S3Classifier(S3Reasons reasons) implements RetriedRequests.Classifier {
             throw mistake;
         }
         S3Failure failure = S3Failure.of(thrown);
-        return new RetriedRequests.Failure(report(what, failure), failure.passes(), failure.retryAfterSeconds());
+        return new RetriedRequests.Failure(report(what, failure), failure.isRetryable(), failure.retryAfterSeconds());
     }
 
     private IOException report(String what, S3Failure failure) {

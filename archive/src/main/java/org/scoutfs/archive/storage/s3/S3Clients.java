@@ -37,9 +37,9 @@ import software.amazon.awssdk.services.s3.S3Configuration;
  */
 final class S3Clients {
     /** The region that servers without regions accept. */
-    private static final String USUAL_REGION = "us-east-1";
+    private static final String DEFAULT_REGION = "us-east-1";
 
-    private static final String USUAL_PROFILE = "default";
+    private static final String DEFAULT_PROFILE = "default";
 
     /**
      * The JDK property for the number of idle connections that are kept to one server. With the default of five, any
@@ -87,7 +87,7 @@ final class S3Clients {
     }
 
     private String profileName() {
-        return Objects.requireNonNullElse(settings.profile(), USUAL_PROFILE);
+        return Objects.requireNonNullElse(settings.profile(), DEFAULT_PROFILE);
     }
 
     private S3Client client(ExecutionInterceptor observer, HostClock clock) throws IOException {
@@ -152,7 +152,7 @@ final class S3Clients {
             return named;
         }
         try {
-            return endpoint != null ? USUAL_REGION : environment.role().region();
+            return endpoint != null ? DEFAULT_REGION : environment.role().region();
         } catch (SdkClientException e) {
             throw new IllegalArgumentException(
                     "the server of the bucket is not known: give --endpoint, or --region for Amazon S3", e);

@@ -17,7 +17,7 @@ final class S3Deletion {
      * Whether the server supports deleting many objects with one request. Some lack that request, or refuse one of its
      * headers.
      */
-    private volatile boolean knowsBatches = true;
+    private volatile boolean supportsBatches = true;
 
     S3Deletion(S3Bucket bucket) {
         this.bucket = bucket;
@@ -28,7 +28,7 @@ final class S3Deletion {
         for (int from = 0; from < all.size(); from += BATCH) {
             List<String> batch = all.subList(from, Math.min(all.size(), from + BATCH));
             // Objects that remain are deleted one by one, so that each gets its own retries and error message.
-            for (String name : knowsBatches && batch.size() > 1 ? deleteTogether(batch) : batch) {
+            for (String name : supportsBatches && batch.size() > 1 ? deleteTogether(batch) : batch) {
                 delete(name);
             }
         }
@@ -38,7 +38,7 @@ final class S3Deletion {
         try {
             bucket.requests()
                     .send(
-                            "remove " + bucket.place(name),
+                            "remove " + bucket.describe(name),
                             () -> bucket.client()
                                     .deleteObject(request ->
                                             request.bucket(bucket.bucket()).key(bucket.key(name))));
@@ -69,7 +69,7 @@ final class S3Deletion {
                                     .errors());
         } catch (RefusedException e) {
             if (e.isUnsupported()) {
-                knowsBatches = false;
+                supportsBatches = false;
                 return names;
             }
             throw e;

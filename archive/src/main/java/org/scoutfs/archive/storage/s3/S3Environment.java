@@ -68,11 +68,11 @@ record S3Environment(Variables variables, Variables ofAgent, Path home, Role rol
     static S3Environment ofProcess(@Nullable String mountPoint) {
         Path home = Path.of(System.getProperty("user.home"));
         return new S3Environment(ProcessText::environment, home, new MachineRole(), RetriedRequests.TIMEOUT)
-                .orAgents(AgentVariables.DIRECTORY, mountPoint);
+                .withAgentVariables(AgentVariables.DIRECTORY, mountPoint);
     }
 
     /** Adds the variables of the agent's service, unless the process has credentials of its own. */
-    S3Environment orAgents(Path directory, @Nullable String mountPoint) {
+    S3Environment withAgentVariables(Path directory, @Nullable String mountPoint) {
         if (hasCredentials(variables)) {
             return this;
         }

@@ -27,7 +27,7 @@ record S3Failure(
     /**
      * The error codes after which a retry may succeed. The last three mean that bytes were changed or lost in transit.
      */
-    private static final Set<String> PASSING = Set.of(
+    private static final Set<String> RETRYABLE_CODES = Set.of(
             "InternalError",
             "ServiceUnavailable",
             "SlowDown",
@@ -37,7 +37,7 @@ record S3Failure(
             "IncompleteBody",
             "XAmzContentSHA256Mismatch");
 
-    private static final Set<Integer> PASSING_STATUS = Set.of(408, 429, 500, 502, 503, 504);
+    private static final Set<Integer> RETRYABLE_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
 
     /** An error code whose HTTP status suggests a retry, although a quick retry does not help. */
     private static final String NO_EXPEDITED = "GlacierExpeditedRetrievalNotAvailable";
@@ -53,18 +53,18 @@ record S3Failure(
     }
 
     /** Whether the failure is temporary, so that the same request may succeed soon. */
-    boolean passes() {
+    boolean isRetryable() {
         if (status == 0) {
             return find(IOException.class) != null
                     ? find(UnknownHostException.class) == null && !isCertificate() && !isPlainText()
                     : !isWithoutCredentials();
         }
-        return passes(status, code);
+        return isRetryable(status, code);
     }
 
     /** Whether an answer with this status and error code shows a temporary failure. */
-    static boolean passes(int status, String code) {
-        return PASSING.contains(code) || PASSING_STATUS.contains(status) && !code.equals(NO_EXPEDITED);
+    static boolean isRetryable(int status, String code) {
+        return RETRYABLE_CODES.contains(code) || RETRYABLE_STATUSES.contains(status) && !code.equals(NO_EXPEDITED);
     }
 
     boolean isTooLarge() {

@@ -15,7 +15,7 @@ final class S3Parts {
     private final S3Bucket bucket;
     private final String name;
     private final String uploadId;
-    private final Map<Integer, Part> there;
+    private final Map<Integer, Part> existingParts;
     private final Runnable atEnd;
 
     /**
@@ -28,7 +28,7 @@ final class S3Parts {
         this.bucket = bucket;
         this.name = name;
         this.uploadId = uploadId;
-        this.there = there;
+        this.existingParts = there;
         this.atEnd = atEnd;
     }
 
@@ -39,8 +39,8 @@ final class S3Parts {
                     "object " + name + " has grown beyond the size that its upload was started for");
         }
         Md5 digest = Md5.of(part, length);
-        Part same = there.get(number);
-        String etag = same != null && same.size() == length && digest.isOf(same.eTag())
+        Part same = existingParts.get(number);
+        String etag = same != null && same.size() == length && digest.matchesETag(same.eTag())
                 ? same.eTag()
                 : upload(number, part, length, digest);
         return CompletedPart.builder().partNumber(number).eTag(etag).build();
@@ -49,7 +49,7 @@ final class S3Parts {
     private String upload(int number, byte[] part, int length, Md5 digest) throws IOException {
         return bucket.requests()
                 .send(
-                        "write part " + number + " of " + bucket.place(name),
+                        "write part " + number + " of " + bucket.describe(name),
                         () -> bucket.client()
                                 .uploadPart(
                                         request -> request.bucket(bucket.bucket())
@@ -73,7 +73,7 @@ final class S3Parts {
                 CompletedMultipartUpload.builder().parts(sent).build();
         AtomicInteger tries = new AtomicInteger();
         try {
-            bucket.requests().send("finish the upload of " + bucket.place(name), () -> {
+            bucket.requests().send("finish the upload of " + bucket.describe(name), () -> {
                 tries.incrementAndGet();
                 return bucket.client()
                         .completeMultipartUpload(request -> request.bucket(bucket.bucket())
@@ -84,7 +84,7 @@ final class S3Parts {
         } catch (RefusedException e) {
             // After a retry, 404 may mean that the first try succeeded and its answer was lost. Without a retry, an
             // existing object is an older one.
-            if (e.status() != 404 || tries.get() == 1 || !isThere(bytes)) {
+            if (e.status() != 404 || tries.get() == 1 || !existsWithLength(bytes)) {
                 throw e;
             }
         }
@@ -92,13 +92,13 @@ final class S3Parts {
         HeadObjectResponse object = bucket.head(name);
         if (object.contentLength() != bytes) {
             throw new IOException("the server has stored " + object.contentLength() + " bytes, but " + bytes
-                    + " were sent for " + bucket.place(name));
+                    + " were sent for " + bucket.describe(name));
         }
         atEnd.run();
-        return ETags.normal(object.eTag());
+        return ETags.normalize(object.eTag());
     }
 
-    private boolean isThere(long bytes) throws IOException {
+    private boolean existsWithLength(long bytes) throws IOException {
         try {
             return bucket.head(name).contentLength() == bytes;
         } catch (RefusedException e) {

@@ -75,14 +75,15 @@ final class S3Reasons {
             case "ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired", "InvalidToken" ->
                 "the credentials have expired: get new ones";
             case "AccessDenied", "AllAccessDisabled", "AccountProblem" ->
-                "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'" + words(failure);
+                "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'"
+                        + serverMessage(failure);
             case "NoSuchBucket" ->
                 "there is no bucket '" + bucket + "' at " + server + ": create it, or correct its name or the endpoint";
             case "RequestTimeTooSkewed" -> clock(failure);
             case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull", "InsufficientStorage" ->
                 "the quota of bucket '" + bucket + "' or the server's disks are full: raise it, or remove something"
-                        + words(failure);
-            case "EntityTooLarge" -> "the object is larger than the server takes" + words(failure);
+                        + serverMessage(failure);
+            case "EntityTooLarge" -> "the object is larger than the server takes" + serverMessage(failure);
             case "AuthorizationHeaderMalformed", "PermanentRedirect", "IllegalLocationConstraintException" ->
                 region(failure);
             case "GlacierExpeditedRetrievalNotAvailable" ->
@@ -95,10 +96,12 @@ final class S3Reasons {
         return switch (failure.status()) {
             case 301, 307 -> region(failure);
             case 403 ->
-                "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'" + words(failure);
-            case 413 -> "the request is too large for " + server + " or for a proxy in front of it" + words(failure);
-            case 507 -> "the disks of " + server + " are full" + words(failure);
-            default -> server + " answers with status " + failure.status() + words(failure);
+                "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'"
+                        + serverMessage(failure);
+            case 413 ->
+                "the request is too large for " + server + " or for a proxy in front of it" + serverMessage(failure);
+            case 507 -> "the disks of " + server + " are full" + serverMessage(failure);
+            default -> server + " answers with status " + failure.status() + serverMessage(failure);
         };
     }
 
@@ -106,7 +109,7 @@ final class S3Reasons {
      * Returns the server's error code and message in parentheses, for the server's administrators; empty if there are
      * none.
      */
-    private static String words(S3Failure failure) {
+    private static String serverMessage(S3Failure failure) {
         String words = (failure.code() + " " + failure.message()).strip();
         return words.isEmpty() ? "" : " (" + words + ")";
     }
@@ -118,7 +121,7 @@ final class S3Reasons {
                 .or(() -> expected.find() ? Optional.of(expected.group(1)) : Optional.empty());
         return "bucket '" + bucket + "' is in another region"
                 + right.map(name -> ": use --region " + name)
-                        .orElse(" or at another endpoint: correct --region or --endpoint" + words(failure));
+                        .orElse(" or at another endpoint: correct --region or --endpoint" + serverMessage(failure));
     }
 
     private String clock(S3Failure failure) {

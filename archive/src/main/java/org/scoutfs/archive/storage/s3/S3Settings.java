@@ -42,7 +42,7 @@ record S3Settings(
     static final List<String> NAMES =
             List.of(ENDPOINT, PATH_STYLE, REGION, PROFILE, CA_BUNDLE, STORAGE_CLASS, RESTORE_DAYS, RESTORE_TIER);
 
-    private static final int USUAL_DAYS = 7;
+    private static final int DEFAULT_DAYS = 7;
     private static final int MAX_DAYS = 36_500;
     private static final List<String> TIERS = List.of("Expedited", "Standard", "Bulk");
 
@@ -67,7 +67,7 @@ record S3Settings(
         values.putAll(name.options());
         return new S3Settings(
                 endpoint(values.get(ENDPOINT)),
-                truth(values.get(PATH_STYLE)),
+                parseBoolean(values.get(PATH_STYLE)),
                 values.get(REGION),
                 values.get(PROFILE),
                 values.get(CA_BUNDLE),
@@ -91,7 +91,7 @@ record S3Settings(
         throw new IllegalArgumentException("endpoint '" + text + "' is not of the form https://HOST[:PORT]");
     }
 
-    private static @Nullable Boolean truth(@Nullable String text) {
+    private static @Nullable Boolean parseBoolean(@Nullable String text) {
         return switch (text) {
             case null -> null;
             case "true" -> true;
@@ -102,7 +102,7 @@ record S3Settings(
 
     private static int days(@Nullable String text) {
         if (text == null) {
-            return USUAL_DAYS;
+            return DEFAULT_DAYS;
         }
         if (text.matches("[0-9]{1,5}")) {
             int days = Integer.parseInt(text);

@@ -125,7 +125,7 @@ public final class S3Storage implements ObjectStorage {
             count = 0;
         }
         if (count < wanted) {
-            throw new EOFException(bucket.place(name) + " ends before " + (position + wanted));
+            throw new EOFException(bucket.describe(name) + " ends before " + (position + wanted));
         }
         if (to.hasArray()) {
             to.position(to.limit());
@@ -138,13 +138,13 @@ public final class S3Storage implements ObjectStorage {
         if (refused.isMissingObject()) {
             return missing(name);
         }
-        return refused.code().equals(ColdObjects.CODE) ? cold.refused(name) : refused;
+        return refused.code().equals(ColdObjects.CODE) ? cold.onRefusedRead(name) : refused;
     }
 
     @Override
     public void orderRestore(String name) throws IOException {
         try {
-            cold.order(name);
+            cold.orderRestore(name);
         } catch (RefusedException e) {
             throw e.isMissingObject() ? missing(name) : e;
         }
@@ -164,7 +164,7 @@ public final class S3Storage implements ObjectStorage {
                     object.contentLength(),
                     object.lastModified().getEpochSecond(),
                     ColdObjects.isCold(object),
-                    ETags.normal(object.eTag()));
+                    ETags.normalize(object.eTag()));
         } catch (RefusedException e) {
             if (!e.isMissingObject() || !bucketIsKnown) {
                 // Answers to HEAD have no error message. If the bucket itself does not work, this listing fails with
@@ -199,7 +199,7 @@ public final class S3Storage implements ObjectStorage {
                 object.size(),
                 object.lastModified().getEpochSecond(),
                 ColdObjects.needsRestores(object.storageClassAsString()),
-                ETags.normal(object.eTag()));
+                ETags.normalize(object.eTag()));
     }
 
     private ListObjectsV2Response page(String prefix, @Nullable String token, @Nullable Integer most)
@@ -220,7 +220,7 @@ public final class S3Storage implements ObjectStorage {
     }
 
     @Override
-    public String keepsDeleted() throws IOException {
+    public String whyDeleteFreesNothing() throws IOException {
         return versioning.isUsed(bucket, this::headNewestAtTop)
                 ? "bucket '" + bucket.bucket() + "' keeps old versions: only a lifecycle rule that expires noncurrent"
                         + " versions frees space"
@@ -248,7 +248,7 @@ public final class S3Storage implements ObjectStorage {
     }
 
     @Override
-    public List<ColdObjectException> awaited() {
+    public List<ColdObjectException> pendingRestores() {
         return cold.awaited();
     }
 
@@ -264,7 +264,7 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public long removeLeftovers() throws IOException {
-        return unfinished.removeQuiet();
+        return unfinished.removeIdle();
     }
 
     @Override

@@ -23,7 +23,7 @@ final class S3TaggedObjects implements TaggedObjects {
     private volatile boolean wantsQuotes;
 
     S3TaggedObjects(S3Bucket bucket) {
-        this.bucket = bucket.brief();
+        this.bucket = bucket.withFewTries();
     }
 
     @Override
@@ -82,7 +82,7 @@ final class S3TaggedObjects implements TaggedObjects {
             try {
                 return bucket.put(name, bytes, bytes.length, condition);
             } catch (RefusedException e) {
-                if (e.isOtherThanExpected()) {
+                if (e.isConditionFailed()) {
                     return null;
                 }
                 if (!e.isUnsupported()) {

@@ -84,7 +84,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private void guarded(Step step) throws IOException {
         failed = true;
         if (parts == null) {
-            parts = unfinished.take(name, storageClass);
+            parts = unfinished.resumeOrStart(name, storageClass);
         }
         try {
             step.run(parts);
@@ -109,7 +109,7 @@ final class S3Upload implements ObjectStorage.Upload {
             slot = link.tryTake(partBytes);
         }
         if (slot == null) {
-            sendHere(upload);
+            sendOnThisThread(upload);
             return;
         }
         int number = ++startedParts;
@@ -123,7 +123,7 @@ final class S3Upload implements ObjectStorage.Upload {
         filled = 0;
     }
 
-    private void sendHere(S3Parts upload) throws IOException {
+    private void sendOnThisThread(S3Parts upload) throws IOException {
         sent.add(upload.send(++startedParts, part, filled));
         startedBytes += filled;
         filled = 0;
@@ -138,10 +138,10 @@ final class S3Upload implements ObjectStorage.Upload {
     @Override
     public void finish() throws IOException {
         if (parts == null) {
-            checksum = ETags.normal(bucket.put(name, part, filled, this::setClass));
+            checksum = ETags.normalize(bucket.put(name, part, filled, this::setClass));
         } else {
             guarded(upload -> {
-                sendHere(upload);
+                sendOnThisThread(upload);
                 while (!inFlight.isEmpty()) {
                     awaitOldest();
                 }

@@ -24,7 +24,7 @@ import software.amazon.awssdk.services.s3.model.Part;
  */
 final class UnfinishedUploads {
     /** How long an upload may be idle before it is removed, by the server's clock. */
-    private static final Duration QUIET = Duration.ofDays(1);
+    private static final Duration MAX_IDLE = Duration.ofDays(1);
 
     private static final long POLL_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -48,7 +48,7 @@ final class UnfinishedUploads {
     }
 
     /** Resumes the latest unfinished upload of an object, or starts a new one. */
-    S3Parts take(String name, @Nullable String storageClass) throws IOException {
+    S3Parts resumeOrStart(String name, @Nullable String storageClass) throws IOException {
         List<Found> found = list(name);
         found.removeIf(one -> !one.object.equals(name));
         found.sort(Comparator.comparing(
@@ -64,7 +64,7 @@ final class UnfinishedUploads {
         }
         String id = bucket.requests()
                 .send(
-                        "begin the upload of " + bucket.place(name),
+                        "begin the upload of " + bucket.describe(name),
                         () -> bucket.client()
                                 .createMultipartUpload(request -> request.bucket(bucket.bucket())
                                         .key(bucket.key(name))
@@ -79,7 +79,7 @@ final class UnfinishedUploads {
      *
      * @return the number of bytes freed
      */
-    synchronized long removeQuiet() throws IOException {
+    synchronized long removeIdle() throws IOException {
         if (clock.nanoTime() - nextPollNanos < 0) {
             return 0;
         }
@@ -91,7 +91,7 @@ final class UnfinishedUploads {
                 continue;
             }
             List<Part> parts = parts(one.object, id);
-            if (parts != null && isQuiet(one.upload, parts, now.minus(QUIET))) {
+            if (parts != null && isIdle(one.upload, parts, now.minus(MAX_IDLE))) {
                 abort(bucket, one.object, id);
                 freed += parts.stream().mapToLong(Part::size).sum();
             }
@@ -100,7 +100,7 @@ final class UnfinishedUploads {
         return freed;
     }
 
-    private static boolean isQuiet(MultipartUpload upload, List<Part> parts, Instant border) {
+    private static boolean isIdle(MultipartUpload upload, List<Part> parts, Instant border) {
         return isBefore(upload.initiated(), border)
                 && parts.stream().allMatch(part -> isBefore(part.lastModified(), border));
     }
@@ -175,7 +175,7 @@ final class UnfinishedUploads {
             ListPartsResponse last = page;
             page = bucket.requests()
                     .send(
-                            "list parts of " + bucket.place(name),
+                            "list parts of " + bucket.describe(name),
                             () -> bucket.client()
                                     .listParts(request -> request.bucket(bucket.bucket())
                                             .key(bucket.key(name))
@@ -191,7 +191,7 @@ final class UnfinishedUploads {
         try {
             bucket.requests()
                     .send(
-                            "cancel the upload of " + bucket.place(name),
+                            "cancel the upload of " + bucket.describe(name),
                             () -> bucket.client()
                                     .abortMultipartUpload(request -> request.bucket(bucket.bucket())
                                             .key(bucket.key(name))

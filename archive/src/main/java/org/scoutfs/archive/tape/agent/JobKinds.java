@@ -31,7 +31,7 @@ public final class JobKinds {
             }),
             Map.entry(Losses.LOSE, Losses::lose),
             Map.entry(Losses.UNDO, Losses::undo),
-            Map.entry(LibraryJobs.IMPORT, LibraryJobs::takeIn),
+            Map.entry(LibraryJobs.IMPORT, LibraryJobs::importCartridges),
             Map.entry(LibraryJobs.EXPORT, LibraryJobs::export),
             Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain));
 

@@ -82,7 +82,7 @@ final class LibraryWatch {
     }
 
     private List<CartridgeRecord> cartridges() throws IOException {
-        if (records.knowsNone() && clock.nanoTime() - nextListingNanos < 0) {
+        if (records.isCacheEmpty() && clock.nanoTime() - nextListingNanos < 0) {
             return List.of();
         }
         List<CartridgeRecord> all = records.all();

@@ -103,10 +103,10 @@ public final class TapeWork implements Devices {
         this.order = new TapeOrder(staging.clock(), store -> libraries.has(store) && !servedByOwner.contains(store));
         this.recalls = new TapeRecalls(
                 staging, order, libraries, (name, visit) -> threads.start(name, visit::run), this::isHeld);
-        followOthers();
+        refreshOtherStores();
     }
 
-    private boolean isLent(ArchiveStore store) {
+    private boolean belongsToOtherVolume(ArchiveStore store) {
         return store.fsid() != staging.volume().fsid();
     }
 
@@ -114,15 +114,16 @@ public final class TapeWork implements Devices {
      * Picks up the changes that other processes have made to the stores that this agent does not write. Returns the
      * milliseconds until the next call.
      */
-    private long followOthers() throws IOException {
-        for (ArchiveStore store : stores.stream().filter(TapeStores::is).toList()) {
-            if (isLent(store)) {
+    private long refreshOtherStores() throws IOException {
+        for (ArchiveStore store :
+                stores.stream().filter(TapeStores::isTapeStore).toList()) {
+            if (belongsToOtherVolume(store)) {
                 boolean served = store.isLocked();
                 TapeStores.readThroughOwner(store, served);
                 boolean _ = served ? servedByOwner.add(store) : servedByOwner.remove(store);
             }
-            if (isLent(store) || !libraries.has(store)) {
-                store.layout().forget();
+            if (belongsToOtherVolume(store) || !libraries.has(store)) {
+                store.layout().dropCaches();
             }
         }
         return OTHERS_MS;
@@ -133,14 +134,14 @@ public final class TapeWork implements Devices {
         return new Devices.Factory() {
             @Override
             public Devices open(Staging staging, AgentOptions options, SessionThreads threads) throws IOException {
-                return staging.stores().all().stream().anyMatch(TapeStores::is)
+                return staging.stores().all().stream().anyMatch(TapeStores::isTapeStore)
                         ? new TapeWork(staging, access, options, threads)
                         : Devices.NONE;
             }
 
             @Override
             public void check(ArchiveStore store) throws IOException {
-                if (TapeStores.is(store)) {
+                if (TapeStores.isTapeStore(store)) {
                     TapeSettings _ = TapeStores.data(store).settings();
                 }
             }
@@ -151,7 +152,7 @@ public final class TapeWork implements Devices {
     public List<ArchiveStore> archivedHere(List<ArchiveStore> targets) throws FsException {
         boolean leads = !leaderIsElsewhere(targets);
         List<ArchiveStore> own = targets.stream()
-                .filter(store -> TapeStores.is(store) ? libraries.has(store) : leads)
+                .filter(store -> TapeStores.isTapeStore(store) ? libraries.has(store) : leads)
                 .toList();
         for (ArchiveStore store : targets) {
             String other = libraries.otherHost(store);
@@ -173,7 +174,7 @@ public final class TapeWork implements Devices {
 
     @Override
     public boolean leaderIsElsewhere(List<ArchiveStore> targets) {
-        return targets.stream().filter(TapeStores::is).limit(1).anyMatch(store -> !libraries.has(store));
+        return targets.stream().filter(TapeStores::isTapeStore).limit(1).anyMatch(store -> !libraries.has(store));
     }
 
     @Override
@@ -255,8 +256,10 @@ public final class TapeWork implements Devices {
         }
         if (!once
                 && stores.stream()
-                        .anyMatch(store -> TapeStores.is(store) && (isLent(store) || !libraries.has(store)))) {
-            threads.loop("archive-tape-others", "cannot check which agent serves a tape store", this::followOthers);
+                        .anyMatch(store -> TapeStores.isTapeStore(store)
+                                && (belongsToOtherVolume(store) || !libraries.has(store)))) {
+            threads.loop(
+                    "archive-tape-others", "cannot check which agent serves a tape store", this::refreshOtherStores);
         }
     }
 
@@ -305,7 +308,7 @@ public final class TapeWork implements Devices {
         turning.add(writer);
         try {
             opened.set(!once && writer.isHeld() ? openDevices(writer.store, opened.get()) : null);
-            writer.copies.turn(() -> threads.isEnding() || !writer.isHeld());
+            writer.copies.writeIfDue(() -> threads.isEnding() || !writer.isHeld());
             return pollMs;
         } finally {
             turning.remove(writer);
@@ -332,8 +335,8 @@ public final class TapeWork implements Devices {
             if (order.size() == 0
                     && !busy
                     && writers.stream().noneMatch(this::mayWrite)
-                    && !libraries.wantCartridge()) {
-                libraries.release();
+                    && !libraries.isCartridgeWanted()) {
+                libraries.closeDevices();
             }
             return pollMs;
         } finally {
@@ -365,7 +368,7 @@ public final class TapeWork implements Devices {
 
     @Override
     public boolean awaitCatalogs() throws InterruptedException {
-        writers.forEach(writer -> writer.copies.catalog().hurry());
+        writers.forEach(writer -> writer.copies.catalog().makeUrgent());
         boolean all = true;
         for (Writer writer : writers) {
             TapeCatalog catalog = writer.copies.catalog();
@@ -393,11 +396,11 @@ public final class TapeWork implements Devices {
             if (writer.isHeld()
                     && !turning.contains(writer)
                     && !writer.copies.catalog().isCurrent()) {
-                writer.copies.catalog().hurry();
+                writer.copies.catalog().makeUrgent();
                 running.incrementAndGet();
                 threads.start("archive-tape", () -> {
                     try {
-                        writer.copies.turnOfCatalog(late);
+                        writer.copies.writeCatalogIfDue(late);
                     } finally {
                         running.decrementAndGet();
                     }

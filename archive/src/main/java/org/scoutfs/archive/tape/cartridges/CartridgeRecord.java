@@ -88,7 +88,7 @@ public record CartridgeRecord(
 
     /** Returns the record of a newly labelled, empty cartridge. */
     public static CartridgeRecord of(Label label) {
-        return new CartridgeRecord(label, label.place(), 0, 0, State.OPEN, 0, 0, "", Map.of());
+        return new CartridgeRecord(label, label.location(), 0, 0, State.OPEN, 0, 0, "", Map.of());
     }
 
     /** Returns the barcodes of the cartridges that are in the given state. */
@@ -113,7 +113,7 @@ public record CartridgeRecord(
      * one.
      */
     CartridgeRecord appended(TarFile tarFile) {
-        TarLocation location = tarFile.place();
+        TarLocation location = tarFile.location();
         if (location.fileNumber() <= last.fileNumber()) {
             return this;
         }
@@ -145,7 +145,7 @@ public record CartridgeRecord(
     public CartridgeRecord unseen() {
         return new CartridgeRecord(
                 label,
-                label.place(),
+                label.location(),
                 0,
                 writtenSeconds,
                 state == State.LOST ? State.LOST : State.UNSEEN,
@@ -155,14 +155,14 @@ public record CartridgeRecord(
                 origins);
     }
 
-    public CartridgeRecord in(State other) {
+    public CartridgeRecord withState(State other) {
         return new CartridgeRecord(
                 label, last, bytes, writtenSeconds, other, errors, verifiedSeconds, problem, origins);
     }
 
     /** Returns this record with the given state, unless its current state is already as bad or worse. */
-    public CartridgeRecord atLeast(State other) {
-        return other.compareTo(state) > 0 ? in(other) : this;
+    public CartridgeRecord worsenedTo(State other) {
+        return other.compareTo(state) > 0 ? withState(other) : this;
     }
 
     /** Returns whether a file may have its only copy on this cartridge. */
@@ -181,7 +181,7 @@ public record CartridgeRecord(
 
     /** Returns this record for a lost cartridge that has turned up again: it becomes suspect. Other states stay. */
     public CartridgeRecord found() {
-        return state == State.LOST ? in(State.SUSPECT) : this;
+        return state == State.LOST ? withState(State.SUSPECT) : this;
     }
 
     public CartridgeRecord failed(String why) {

@@ -80,7 +80,7 @@ public final class CartridgeRecords {
     }
 
     /** Returns whether no record has been read or written so far. Does not access the storage. */
-    public boolean knowsNone() {
+    public boolean isCacheEmpty() {
         return known.isEmpty();
     }
 
@@ -159,7 +159,7 @@ public final class CartridgeRecords {
         return RETIRED + barcode + "/" + HexFormat.of().toHexDigits(labelling);
     }
 
-    void forget() {
+    void clearCache() {
         changing.lock();
         try {
             complete = false;

@@ -32,7 +32,7 @@ public final class DeadCopies {
     /**
      * Returns the offsets of the members of a tar file that are no longer needed.
      *
-     * @param tarFile the name of the tar file, as returned by {@link Address#archive}
+     * @param tarFile the name of the tar file, as returned by {@link Address#tarFileName}
      */
     public Set<Long> of(String tarFile) throws IOException {
         Fields note = read(PREFIX + tarFile);
@@ -75,13 +75,13 @@ public final class DeadCopies {
      * no members.
      */
     private static String sumOf(Label label) {
-        return PREFIX + Address.of(label, label.place(), 0).archive();
+        return PREFIX + Address.of(label, label.location(), 0).tarFileName();
     }
 
     /** Deletes the note about a tar file, and the total of its cartridge. */
     static void remove(ObjectStorage storage, Address tarFile) throws IOException {
         Address label = new Address(tarFile.barcode(), tarFile.labelling(), 0, 0);
-        storage.delete(List.of(PREFIX + tarFile.archive(), PREFIX + label.archive()));
+        storage.delete(List.of(PREFIX + tarFile.tarFileName(), PREFIX + label.tarFileName()));
     }
 
     private void write(String name, Fields note) throws IOException {

@@ -31,10 +31,10 @@ final class PieceLists {
 
     private final ObjectStorage storage;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Recent<String, Map<Key, List<Address>>> recent = new Recent<>(CACHED);
+    private final RecentCache<String, Map<Key, List<Address>>> recent = new RecentCache<>(CACHED);
 
     /** The tar files that are known to have no list. Most have none, so this cache is large. */
-    private final Recent<String, Boolean> none = new Recent<>(50_000);
+    private final RecentCache<String, Boolean> none = new RecentCache<>(50_000);
 
     /**
      * Identifies one piece of one copy within a list.
@@ -50,7 +50,7 @@ final class PieceLists {
     /** Returns all addresses that a piece has had, from oldest to newest. */
     List<Address> of(Address origin, int piece) throws IOException {
         List<Address> all = new ArrayList<>(piece == 0 ? List.of(origin) : List.of());
-        all.addAll(list(origin.archive()).getOrDefault(new Key(origin.offset(), piece), List.of()));
+        all.addAll(list(origin.tarFileName()).getOrDefault(new Key(origin.offset(), piece), List.of()));
         return all;
     }
 
@@ -101,15 +101,15 @@ final class PieceLists {
         for (Member member : tarFile.members()) {
             Address origin = member.origin();
             if (origin != null && !member.isVoid()) {
-                more.computeIfAbsent(origin.archive(), _ -> new ArrayList<>())
+                more.computeIfAbsent(origin.tarFileName(), _ -> new ArrayList<>())
                         .add(origin.offset() + " " + member.piece() + " "
-                                + Address.of(label, tarFile.place(), member.offset()));
+                                + Address.of(label, tarFile.location(), member.offset()));
             }
         }
         lock.lock();
         try {
             for (Map.Entry<String, List<String>> list : more.entrySet()) {
-                forget();
+                clearCache();
                 Set<String> lines = new LinkedHashSet<>(lines(list.getKey()));
                 if (lines.addAll(list.getValue())) {
                     storage.put(PREFIX + list.getKey(), (String.join("\n", lines) + "\n").getBytes(US_ASCII));
@@ -131,7 +131,7 @@ final class PieceLists {
         try {
             List<String> lines = new ArrayList<>(lines(origins));
             if (lines.removeIf(line -> line.contains(" " + tarFile + "@"))) {
-                forget();
+                clearCache();
                 if (lines.isEmpty()) {
                     storage.delete(List.of(PREFIX + origins));
                 } else {
@@ -143,7 +143,7 @@ final class PieceLists {
         }
     }
 
-    void forget() {
+    void clearCache() {
         recent.clear();
         none.clear();
     }

@@ -25,11 +25,11 @@ import org.scoutfs.tape.cartridge.TarLocation;
 
 /**
  * The control data of one tape store. Only the process that has the drives changes it; other processes call
- * {@link #forget} to see the changes. Thread-safe.
+ * {@link #clearCaches} to see the changes. Thread-safe.
  */
 public final class TapeData {
     /** The name prefix of the indexes of tar files. The records of files name their copies with this prefix too. */
-    public static final String ARCHIVES = "tape/archives/";
+    public static final String INDEX_PREFIX = "tape/archives/";
 
     /** The number of indexes that are cached. Each takes up to about 15 MB. */
     private static final int CACHED_INDEXES = 6;
@@ -38,13 +38,13 @@ public final class TapeData {
     private final long storeId;
     private final CartridgeRecords cartridges;
     private final PieceLists lists;
-    private final Recent<String, TarFile> indexes = new Recent<>(CACHED_INDEXES);
+    private final RecentCache<String, TarFile> indexes = new RecentCache<>(CACHED_INDEXES);
 
     /**
      * Caches the pieces of large files. Such a file is opened again for each slice that is staged, and its pieces are
      * spread over many indexes.
      */
-    private final Recent<Address, List<TapePiece>> large = new Recent<>(4);
+    private final RecentCache<Address, List<TapePiece>> large = new RecentCache<>(4);
 
     /** Tape files of unseen cartridges in which this process has found no index. */
     private final Set<String> withoutIndex = ConcurrentHashMap.newKeySet();
@@ -82,25 +82,25 @@ public final class TapeData {
      * Records a tar file that is safely on a cartridge of the store. Safe to repeat, and it is repeated after an
      * interruption.
      */
-    public void record(Label label, TarFile archive) throws IOException {
-        recordIndex(label, archive);
-        cartridges.change(label, record -> record.appended(archive));
+    public void record(Label label, TarFile tarFile) throws IOException {
+        recordIndex(label, tarFile);
+        cartridges.change(label, record -> record.appended(tarFile));
     }
 
     /**
      * Stores the index of a tar file like {@link #record}, but does not change the cartridge record, because the
      * earlier tar files may be unknown.
      */
-    public void recordIndex(Label label, TarFile archive) throws IOException {
-        String name = Address.of(label, archive.place(), 0).archive();
-        storage.put(ARCHIVES + name, archive.text(label).getBytes(US_ASCII));
-        indexes.put(name, archive);
-        lists.add(label, archive);
+    public void recordIndex(Label label, TarFile tarFile) throws IOException {
+        String name = Address.of(label, tarFile.location(), 0).tarFileName();
+        storage.put(INDEX_PREFIX + name, tarFile.text(label).getBytes(US_ASCII));
+        indexes.put(name, tarFile);
+        lists.add(label, tarFile);
     }
 
     /** Remembers that the tape file at an address was read and has no index. */
     public void noteWithoutIndex(Address archive) {
-        withoutIndex.add(archive.archive());
+        withoutIndex.add(archive.tarFileName());
     }
 
     /**
@@ -108,9 +108,9 @@ public final class TapeData {
      * store lacks. Returns null if the store has the indexes of all pieces, or if no unseen cartridge is known to hold
      * that piece.
      */
-    public @Nullable Address unreadArchive(Address origin) throws IOException {
+    public @Nullable Address nextUnreadTarFile(Address origin) throws IOException {
         // Another process may have read more indexes meanwhile.
-        lists.forget();
+        lists.clearCache();
         TapePiece before = null;
         int number = 0;
         for (TapePiece piece = piece(origin, 0); piece != null; piece = piece(origin, ++number)) {
@@ -121,7 +121,7 @@ public final class TapeData {
         }
         for (Address address : locate(origin, number)) {
             if (stateIs(address, CartridgeRecord.State.UNSEEN)
-                    && !withoutIndex.contains(address.archive())
+                    && !withoutIndex.contains(address.tarFileName())
                     && !hasIndex(address)) {
                 return address;
             }
@@ -138,7 +138,7 @@ public final class TapeData {
             Set<Address> known = new HashSet<>(indexed(record.barcode()));
             for (int file = Math.max(from, span.first()); file <= span.last(); file++) {
                 Address next = address(record.label(), file);
-                if (!known.contains(next) && !withoutIndex.contains(next.archive())) {
+                if (!known.contains(next) && !withoutIndex.contains(next.tarFileName())) {
                     return next;
                 }
             }
@@ -152,16 +152,16 @@ public final class TapeData {
     }
 
     private boolean hasIndex(Address address) throws IOException {
-        return storage.info(ARCHIVES + address.archive()) != null;
+        return storage.info(INDEX_PREFIX + address.tarFileName()) != null;
     }
 
     /** Adds the members of an already recorded tar file to the lists of pieces, where they are missing. */
-    public void recordPieces(Label label, TarFile archive) throws IOException {
-        lists.add(label, archive);
+    public void recordPieces(Label label, TarFile tarFile) throws IOException {
+        lists.add(label, tarFile);
     }
 
     /** Returns the highest tape file number that the cartridge record or a stored index names. */
-    public int lastArchive(CartridgeRecord cartridge) throws IOException {
+    public int lastFileNumber(CartridgeRecord cartridge) throws IOException {
         return indexed(cartridge.barcode()).stream()
                 .filter(index -> index.labelling() == cartridge.label().labelling())
                 .mapToInt(Address::fileNumber)
@@ -183,21 +183,21 @@ public final class TapeData {
         if (last >= record.last().fileNumber()) {
             return record.last();
         }
-        TarFile archive = last == 0 ? null : archive(label, last);
-        return archive == null ? CartridgeRecord.of(label).last() : archive.place();
+        TarFile tarFile = last == 0 ? null : tarFile(label, last);
+        return tarFile == null ? CartridgeRecord.of(label).last() : tarFile.location();
     }
 
     private List<Address> indexed(String barcode) throws IOException {
         List<Address> all = new ArrayList<>();
-        storage.forEach(ARCHIVES + barcode + "/", object -> {
-            Address index = Address.parse(object.name().substring(ARCHIVES.length()) + "@0");
+        storage.forEach(INDEX_PREFIX + barcode + "/", object -> {
+            Address index = Address.parse(object.name().substring(INDEX_PREFIX.length()) + "@0");
             return index == null || all.add(index);
         });
         return all;
     }
 
     /** Removes the control data that belongs to the replaced or retired labellings of a cartridge. Safe to repeat. */
-    public void removeFormerArchives(String barcode) throws IOException {
+    public void removeFormerTarFiles(String barcode) throws IOException {
         CartridgeRecord now = cartridges.get(barcode);
         for (Address index : indexed(barcode)) {
             if (now == null
@@ -209,23 +209,23 @@ public final class TapeData {
     }
 
     private void remove(Address index) throws IOException {
-        TarFile archive = archive(index);
+        TarFile tarFile = tarFile(index);
         Set<String> origins = new TreeSet<>();
-        for (Member member : archive == null ? List.<Member>of() : archive.members()) {
+        for (Member member : tarFile == null ? List.<Member>of() : tarFile.members()) {
             if (member.origin() != null) {
-                origins.add(member.origin().archive());
+                origins.add(member.origin().tarFileName());
             }
         }
         for (String list : origins) {
-            lists.remove(list, index.archive());
+            lists.remove(list, index.tarFileName());
         }
         DeadCopies.remove(storage, index);
-        storage.delete(List.of(ARCHIVES + index.archive()));
+        storage.delete(List.of(INDEX_PREFIX + index.tarFileName()));
     }
 
     /** Returns the Unix time at which the first tar file of a cartridge was recorded, or 0 if that is not known. */
     long firstWrittenSeconds(Label label) throws IOException {
-        ObjectStorage.Info index = storage.info(ARCHIVES + address(label, 1).archive());
+        ObjectStorage.Info index = storage.info(INDEX_PREFIX + address(label, 1).tarFileName());
         return index == null ? 0 : index.modifiedSeconds();
     }
 
@@ -234,23 +234,23 @@ public final class TapeData {
     }
 
     /** Returns a tar file of a cartridge, or null if its index is missing or damaged. */
-    public @Nullable TarFile archive(Label label, int fileNumber) throws IOException {
-        return archive(address(label, fileNumber));
+    public @Nullable TarFile tarFile(Label label, int fileNumber) throws IOException {
+        return tarFile(address(label, fileNumber));
     }
 
     /** Returns the tar file that contains an address, or null if its index is missing or damaged. */
-    public @Nullable TarFile archive(Address address) throws IOException {
-        TarFile archive = indexes.get(address.archive());
-        if (archive == null) {
+    public @Nullable TarFile tarFile(Address address) throws IOException {
+        TarFile tarFile = indexes.get(address.tarFileName());
+        if (tarFile == null) {
             try {
-                String text = new String(storage.get(ARCHIVES + address.archive()), US_ASCII);
-                archive = TarFile.parse(text, address.labelling(), address.fileNumber());
+                String text = new String(storage.get(INDEX_PREFIX + address.tarFileName()), US_ASCII);
+                tarFile = TarFile.parse(text, address.labelling(), address.fileNumber());
             } catch (NoSuchFileException | IllegalArgumentException e) {
                 return null;
             }
-            indexes.put(address.archive(), archive);
+            indexes.put(address.tarFileName(), tarFile);
         }
-        return archive;
+        return tarFile;
     }
 
     /**
@@ -345,19 +345,19 @@ public final class TapeData {
 
     /** Returns the piece at an address, or null unless the index shows the given piece of the given copy there. */
     public @Nullable TapePiece pieceAt(Address address, Address origin, int number) throws IOException {
-        TarFile archive = archive(address);
-        Member member = archive == null ? null : memberAt(archive, address.offset());
-        return archive != null
+        TarFile tarFile = tarFile(address);
+        Member member = tarFile == null ? null : memberAt(tarFile, address.offset());
+        return tarFile != null
                         && member != null
                         && !member.isVoid()
                         && member.piece() == number
                         && origin.equals(Objects.requireNonNullElse(member.origin(), address))
-                ? new TapePiece(address, archive.place(), member)
+                ? new TapePiece(address, tarFile.location(), member)
                 : null;
     }
 
-    private static @Nullable Member memberAt(TarFile archive, long offset) {
-        List<Member> members = archive.members();
+    private static @Nullable Member memberAt(TarFile tarFile, long offset) {
+        List<Member> members = tarFile.members();
         for (int from = 0, to = members.size(); from < to; ) {
             int middle = (from + to) >>> 1;
             if (members.get(middle).offset() == offset) {
@@ -372,9 +372,9 @@ public final class TapeData {
     }
 
     /** Clears all caches, because another process may have changed the control data. */
-    public void forget() {
-        cartridges.forget();
-        lists.forget();
+    public void clearCaches() {
+        cartridges.clearCache();
+        lists.clearCache();
         indexes.clear();
         large.clear();
     }

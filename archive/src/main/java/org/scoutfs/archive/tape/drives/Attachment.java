@@ -57,7 +57,7 @@ public record Attachment(
      * @return the lines to show to the user
      */
     public List<String> attach(ArchiveStore store, TapeAccess access, Host host) throws IOException {
-        TapeSettings before = readable(store);
+        TapeSettings before = settingsIfReadable(store);
         TapeSettings after;
         if (before == null) {
             after = applyTo(new TapeSettings(access.hostName().get(), takeOver(access, host)));
@@ -88,7 +88,7 @@ public record Attachment(
     }
 
     /** Returns the settings of a store, or null if they are missing or damaged. */
-    private static @Nullable TapeSettings readable(ArchiveStore store) throws IOException {
+    private static @Nullable TapeSettings settingsIfReadable(ArchiveStore store) throws IOException {
         try {
             return TapeStores.data(store).settings();
         } catch (IOException e) {

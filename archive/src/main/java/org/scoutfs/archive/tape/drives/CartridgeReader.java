@@ -30,7 +30,7 @@ public final class CartridgeReader implements TapeReader {
     private final TapeData data;
     private final Mount mount;
     private final Label label;
-    private final boolean marks;
+    private final boolean notesDamage;
     private @Nullable Cartridge cartridge;
 
     /** The reason why nothing can be read, if the cartridge has a different label or none; otherwise null. */
@@ -46,7 +46,7 @@ public final class CartridgeReader implements TapeReader {
         this.data = data;
         this.mount = mount;
         this.label = label;
-        this.marks = marks;
+        this.notesDamage = marks;
     }
 
     /** Returns the failure of the drive, or null if there was none. Such a failure says nothing about the cartridge. */
@@ -91,14 +91,14 @@ public final class CartridgeReader implements TapeReader {
             read(open -> {
                 found[0] = open.scan(address.fileNumber());
                 if (found[0] != null && found[0].state() == TapeFile.State.DAMAGED) {
-                    requireSettled(mount, found[0].problem());
-                    mark(new IOException("tape file " + address.fileNumber() + ": " + found[0].problem()));
+                    requireCartridgeAtFault(mount, found[0].problem());
+                    noteDamage(new IOException("tape file " + address.fileNumber() + ": " + found[0].problem()));
                 }
             });
         } catch (DamagedObjectException e) {
             found[0] = null;
         }
-        TarFile tarFile = found[0] == null ? null : found[0].archive();
+        TarFile tarFile = found[0] == null ? null : found[0].tarFile();
         if (tarFile == null) {
             data.noteWithoutIndex(address);
         } else {
@@ -119,7 +119,7 @@ public final class CartridgeReader implements TapeReader {
             try {
                 reading.from(open());
                 mount.noteRead();
-                markLabel();
+                noteLabelDamage();
                 return;
             } catch (IOException e) {
                 if (!isDamage(e)) {
@@ -140,7 +140,7 @@ public final class CartridgeReader implements TapeReader {
             failure = new DoubtedDriveException(mount, Reason.of(why));
             return failure;
         }
-        mark(why);
+        noteDamage(why);
         return new DamagedObjectException(
                 "cartridge " + label.barcode() + " of " + data.location() + ": " + Reason.of(why));
     }
@@ -163,7 +163,7 @@ public final class CartridgeReader implements TapeReader {
                 }
                 // The label is unreadable. Headers and checksums will show whether this is the right cartridge.
                 labelFailure = e;
-                cartridge = Cartridge.assume(mount.drive(), label);
+                cartridge = Cartridge.openWithoutLabel(mount.drive(), label);
             }
         }
         return cartridge;
@@ -173,18 +173,18 @@ public final class CartridgeReader implements TapeReader {
      * Notes an unreadable label as damage to the cartridge. A drive that could read the data after the label is not
      * dirty.
      */
-    private void markLabel() throws IOException {
+    private void noteLabelDamage() throws IOException {
         IOException why = labelFailure;
         labelFailure = null;
         if (why != null) {
-            mark(why);
+            noteDamage(why);
         }
     }
 
-    private void mark(IOException why) throws IOException {
-        if (marks) {
+    private void noteDamage(IOException why) throws IOException {
+        if (notesDamage) {
             data.cartridges()
-                    .change(label, record -> record.failed(Reason.of(why)).atLeast(CartridgeRecord.State.SUSPECT));
+                    .change(label, record -> record.failed(Reason.of(why)).worsenedTo(CartridgeRecord.State.SUSPECT));
         }
     }
 
@@ -192,7 +192,7 @@ public final class CartridgeReader implements TapeReader {
      * Returns after a read error only if the cartridge is to blame. Otherwise throws, so that the caller tries another
      * drive.
      */
-    static void requireSettled(Mount mount, String why) throws DoubtedDriveException {
+    static void requireCartridgeAtFault(Mount mount, String why) throws DoubtedDriveException {
         if (!mount.confirmsDamage()) {
             throw new DoubtedDriveException(mount, why);
         }

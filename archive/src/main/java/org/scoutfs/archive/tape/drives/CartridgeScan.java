@@ -124,9 +124,9 @@ public final class CartridgeScan {
                 throw e;
             }
             mount.failed(e);
-            CartridgeReader.requireSettled(mount, Reason.of(e));
+            CartridgeReader.requireCartridgeAtFault(mount, Reason.of(e));
             damaged("its label: " + Reason.of(e));
-            return Cartridge.assume(mount.drive(), label);
+            return Cartridge.openWithoutLabel(mount.drive(), label);
         }
     }
 
@@ -138,15 +138,15 @@ public final class CartridgeScan {
         try {
             // After a drive failure, the scan meets damaged tape files a second time.
             if (file.number() >= next) {
-                judge(file);
+                compareWithStore(file);
                 next = file.number() + 1;
             }
         } catch (IOException e) {
             throw new Break(e);
         }
-        TarFile tarFile = file.archive();
+        TarFile tarFile = file.tarFile();
         if (tarFile != null && sound.get(file.number())) {
-            last = tarFile.place();
+            last = tarFile.location();
         }
         // The scan gives up the drive only after a tar file whose header it can find again, because it resumes there.
         if (turns.isStopped() || last.fileNumber() == file.number() && turns.isOver()) {
@@ -154,10 +154,10 @@ public final class CartridgeScan {
         }
     }
 
-    private void judge(TapeFile file) throws IOException {
+    private void compareWithStore(TapeFile file) throws IOException {
         CartridgeRecord record = record();
-        TarFile found = file.archive();
-        TarFile known = data.archive(label, file.number());
+        TarFile found = file.tarFile();
+        TarFile known = data.tarFile(label, file.number());
         boolean behind = file.number() > record.last().fileNumber();
         if (file.state() == TapeFile.State.TORN && known == null && behind) {
             return;
@@ -166,14 +166,15 @@ public final class CartridgeScan {
         if (found != null && known != null && !isSame(found, known)) {
             problem = "it holds a different tar file than the store has recorded";
         } else if (found != null) {
-            boolean misplaced = known != null && problem.isEmpty() && isMisplaced(known.place(), found.place());
+            boolean misplaced =
+                    known != null && problem.isEmpty() && hasWrongLocation(known.location(), found.location());
             if (known == null || behind || misplaced) {
                 recorded += known == null || misplaced ? 1 : 0;
                 data.record(label, known == null || misplaced ? found : known);
             } else {
                 data.recordPieces(label, known);
             }
-            bytes += found.place().blocks() * label.blockBytes();
+            bytes += found.location().blocks() * label.blockBytes();
         }
         if (problem.isEmpty()) {
             sound.set(file.number());
@@ -185,14 +186,14 @@ public final class CartridgeScan {
     }
 
     private static boolean isSame(TarFile one, TarFile other) {
-        return one.place().id() == other.place().id() && one.members().equals(other.members());
+        return one.location().id() == other.location().id() && one.members().equals(other.members());
     }
 
     /**
      * Returns whether the stored position or length of a tar file is wrong. No checksum protects the line that holds
      * them.
      */
-    private static boolean isMisplaced(TarLocation known, TarLocation found) {
+    private static boolean hasWrongLocation(TarLocation known, TarLocation found) {
         return known.blocks() != found.blocks()
                 || found.position() != TarLocation.UNKNOWN && known.position() != found.position();
     }
@@ -200,7 +201,7 @@ public final class CartridgeScan {
     public void damaged(String why) throws IOException {
         problems++;
         report.accept("cartridge " + label.barcode() + ": " + why);
-        data.cartridges().change(label, record -> record.failed(why).atLeast(CartridgeRecord.State.SUSPECT));
+        data.cartridges().change(label, record -> record.failed(why).worsenedTo(CartridgeRecord.State.SUSPECT));
     }
 
     public boolean isSound(int fileNumber) {

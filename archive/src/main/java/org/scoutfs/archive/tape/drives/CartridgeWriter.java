@@ -110,7 +110,7 @@ public final class CartridgeWriter implements AutoCloseable {
         return TapeStores.data(store).cartridges().all().stream()
                 .anyMatch(record -> record.state() == State.OPEN
                         && present.contains(record.barcode())
-                        && !libraries.writers(store).isTaken(record.barcode()));
+                        && !libraries.writers(store).isClaimed(record.barcode()));
     }
 
     /**
@@ -157,18 +157,18 @@ public final class CartridgeWriter implements AutoCloseable {
     }
 
     /** Returns whether other work is waiting for this writer's cartridge. */
-    public boolean isWanted() {
+    public boolean isCartridgeWanted() {
         return loaded != null && loaded.mount.isWanted();
     }
 
     /** Returns whether other work is waiting for this writer's drive. */
-    public boolean isInTheWay() {
+    public boolean isDriveWanted() {
         return loaded != null && loaded.mount.othersWaitNanos() > 0;
     }
 
     private void noteFull(Loaded in) throws IOException {
         if (in.appender.isFull()) {
-            data.cartridges().change(in.label, record -> record.atLeast(State.FULL));
+            data.cartridges().change(in.label, record -> record.worsenedTo(State.FULL));
         }
     }
 
@@ -201,7 +201,7 @@ public final class CartridgeWriter implements AutoCloseable {
                 passed.put(next.barcode(), e);
             } finally {
                 if (loaded == null) {
-                    leave();
+                    unclaimCartridge();
                 }
             }
         }
@@ -226,8 +226,8 @@ public final class CartridgeWriter implements AutoCloseable {
         }
     }
 
-    private void leave() {
-        writers.leave(taken);
+    private void unclaimCartridge() {
+        writers.unclaim(taken);
         taken = "";
     }
 
@@ -244,7 +244,7 @@ public final class CartridgeWriter implements AutoCloseable {
                 .filter(record -> present.contains(record.barcode()))
                 .toList();
         for (CartridgeRecord record : here) {
-            if (writers.take(record.barcode())) {
+            if (writers.claim(record.barcode())) {
                 taken = record.barcode();
                 return record;
             }
@@ -280,7 +280,7 @@ public final class CartridgeWriter implements AutoCloseable {
         try {
             return appendBehindRecord(cartridge, label);
         } catch (UnknownFilesException e) {
-            adopt(mount, cartridge, label);
+            recordUnknownTarFiles(mount, cartridge, label);
             return appendBehindRecord(cartridge, label);
         }
     }
@@ -290,7 +290,7 @@ public final class CartridgeWriter implements AutoCloseable {
         return cartridge.append(host, current(label).last(), libraries.hostName(), limits, tarFile -> {
             try {
                 data.record(label, tarFile);
-                writers.worked(label.barcode());
+                writers.noteSuccess(label.barcode());
                 listener.confirmed(label, tarFile);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -316,21 +316,21 @@ public final class CartridgeWriter implements AutoCloseable {
      * killed before it recorded them, or if the warm place has gone back in time; in that case the records of files may
      * name them.
      */
-    private void adopt(Mount mount, Cartridge cartridge, Label label) throws IOException {
+    private void recordUnknownTarFiles(Mount mount, Cartridge cartridge, Label label) throws IOException {
         cartridge.scan(current(label).last(), file -> {
             try {
                 if (file.state() == TapeFile.State.DAMAGED) {
-                    CartridgeReader.requireSettled(mount, file.problem());
+                    CartridgeReader.requireCartridgeAtFault(mount, file.problem());
                 }
-                if (file.archive() != null && file.state() != TapeFile.State.TORN) {
-                    data.record(label, file.archive());
+                if (file.tarFile() != null && file.state() != TapeFile.State.TORN) {
+                    data.record(label, file.tarFile());
                 }
                 if (file.state() == TapeFile.State.DAMAGED) {
-                    State state = file.archive() == null ? State.FULL : State.SUSPECT;
+                    State state = file.tarFile() == null ? State.FULL : State.SUSPECT;
                     data.cartridges()
                             .change(
                                     label,
-                                    record -> record.failed(file.problem()).atLeast(state));
+                                    record -> record.failed(file.problem()).worsenedTo(state));
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -357,11 +357,11 @@ public final class CartridgeWriter implements AutoCloseable {
                     e);
         } catch (TapeException | RefusedException | UnknownFilesException e) {
             mount.failed(e);
-            if (isOfCartridge(e)) {
+            if (isCartridgeFailure(e)) {
                 writers.failed(label.barcode(), isProtected(e) ? 2 : 1);
             }
-            data.cartridges().change(label, record -> after(record, e));
-            String advice = isOfCartridge(e) && writers.failsAgain(label.barcode()) ? askForAnother() : "";
+            data.cartridges().change(label, record -> recordAfterFailure(record, e));
+            String advice = isCartridgeFailure(e) && writers.failsRepeatedly(label.barcode()) ? askForAnother() : "";
             throw new IOException("cartridge " + label.barcode() + ": " + Reason.of(e) + advice, e);
         }
     }
@@ -373,7 +373,7 @@ public final class CartridgeWriter implements AutoCloseable {
     private String askForAnother() throws IOException {
         Library library = libraries.of(store);
         CartridgeRecord.barcodes(data.cartridges().all(), State.OPEN).stream()
-                .filter(barcode -> !writers.failsAgain(barcode)
+                .filter(barcode -> !writers.failsRepeatedly(barcode)
                         && library.obstacle(barcode).isEmpty())
                 .findFirst()
                 .ifPresent(library::want);
@@ -386,7 +386,7 @@ public final class CartridgeWriter implements AutoCloseable {
                 || failure instanceof TapeException tape && tape.kind() == TapeException.Kind.WRITE_PROTECTED;
     }
 
-    private static boolean isOfCartridge(IOException failure) {
+    private static boolean isCartridgeFailure(IOException failure) {
         return isProtected(failure)
                 || CartridgeReader.isDamage(failure)
                 || failure instanceof TapeException tape && tape.reaction() == Reaction.CARTRIDGE;
@@ -396,13 +396,14 @@ public final class CartridgeWriter implements AutoCloseable {
      * Returns the cartridge record after a failure. Only permanent causes close a cartridge: the end of the tape, and
      * contents that nothing can be appended to.
      */
-    private static CartridgeRecord after(CartridgeRecord record, IOException failure) {
+    private static CartridgeRecord recordAfterFailure(CartridgeRecord record, IOException failure) {
         CartridgeRecord failed = record.failed(Reason.of(failure));
         return switch (failure) {
-            case RefusedException refused -> isProtected(refused) ? failed : failed.atLeast(State.SUSPECT);
-            case TapeException tape when tape.kind() == TapeException.Kind.END_OF_MEDIUM -> record.atLeast(State.FULL);
-            case TapeException tape -> isOfCartridge(tape) ? failed : record;
-            default -> failed.atLeast(State.FULL);
+            case RefusedException refused -> isProtected(refused) ? failed : failed.worsenedTo(State.SUSPECT);
+            case TapeException tape
+            when tape.kind() == TapeException.Kind.END_OF_MEDIUM -> record.worsenedTo(State.FULL);
+            case TapeException tape -> isCartridgeFailure(tape) ? failed : record;
+            default -> failed.worsenedTo(State.FULL);
         };
     }
 
@@ -415,6 +416,6 @@ public final class CartridgeWriter implements AutoCloseable {
             in.appender.close();
             in.mount.close();
         }
-        leave();
+        unclaimCartridge();
     }
 }

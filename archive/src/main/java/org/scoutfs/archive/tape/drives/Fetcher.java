@@ -183,7 +183,7 @@ public final class Fetcher {
             Address origin = order.getKey();
             Address unread = readIndexes(origin, present);
             if (unread != null) {
-                absent(library, origin, unread.barcode(), order.getValue());
+                refuseAsAbsent(library, origin, unread.barcode(), order.getValue());
                 continue;
             }
             List<TapePiece> pieces = TapeStores.data(store).pieces(origin);
@@ -197,17 +197,18 @@ public final class Fetcher {
                 sweep(SAFE_SECONDS);
             }
             if (pieces.isEmpty()) {
-                end(origin, "the store lacks the index of the tar file that holds it: see 'scoutfs tape verify'");
+                finishOrder(
+                        origin, "the store lacks the index of the tar file that holds it: see 'scoutfs tape verify'");
             } else if (missing.isEmpty()) {
-                end(origin, "");
+                finishOrder(origin, "");
             } else if (bytes(missing) > roomBytes && bytes(pieces) > limitBytes) {
-                end(
+                finishOrder(
                         origin,
                         "it is on tape, and too large to pass through " + store.location()
                                 + ": use 'scoutfs archive restore --drill' with new devices, and stop the agent with"
                                 + " the drives while the drill reads it");
             } else if (here.isEmpty()) {
-                absent(library, origin, missing.getFirst().address().barcode(), order.getValue());
+                refuseAsAbsent(library, origin, missing.getFirst().address().barcode(), order.getValue());
             } else if (bytes(here) <= roomBytes) {
                 roomBytes -= bytes(here);
                 refused.remove(origin);
@@ -225,8 +226,8 @@ public final class Fetcher {
      */
     private @Nullable Address readIndexes(Address origin, Set<String> present) throws IOException {
         TapeData data = TapeStores.data(store);
-        Address next = data.pieces(origin).isEmpty() ? data.unreadArchive(origin) : null;
-        for (; next != null && present.contains(next.barcode()); next = data.unreadArchive(origin)) {
+        Address next = data.pieces(origin).isEmpty() ? data.nextUnreadTarFile(origin) : null;
+        for (; next != null && present.contains(next.barcode()); next = data.nextUnreadTarFile(origin)) {
             turnsOf(next).readIndex(next);
         }
         return next;
@@ -252,7 +253,7 @@ public final class Fetcher {
      * Handles an order whose cartridge is absent. The command fails at once, but the order stays for a while, so that
      * the operator is asked for the cartridge and it is read if it arrives.
      */
-    private void absent(Library library, Address origin, String barcode, long ageSeconds) throws IOException {
+    private void refuseAsAbsent(Library library, Address origin, String barcode, long ageSeconds) throws IOException {
         library.want(barcode);
         refuse(origin, "it is on the cartridge " + barcode + ", which is not in the library: try again when it is");
         if (ageSeconds >= SAFE_SECONDS) {
@@ -271,7 +272,7 @@ public final class Fetcher {
         storage.put(RESULTS + FetchedCopies.key(origin), failure.getBytes(UTF_8));
     }
 
-    private void end(Address origin, String failure) throws IOException {
+    private void finishOrder(Address origin, String failure) throws IOException {
         result(origin, failure);
         storage.delete(List.of(ORDERS + FetchedCopies.key(origin)));
     }
@@ -291,7 +292,7 @@ public final class Fetcher {
                 if (!failed.contains(wanted.origin)) {
                     fetch(wanted, buffer);
                     if (member.piece() == 0 && member.isLastPiece()) {
-                        end(wanted.origin, "");
+                        finishOrder(wanted.origin, "");
                     }
                 }
             } catch (IOException e) {
@@ -302,7 +303,7 @@ public final class Fetcher {
                     unmount();
                 }
                 failed.add(wanted.origin);
-                end(
+                finishOrder(
                         wanted.origin,
                         "it could not be read from tape, and is tried again in an hour or two: " + Reason.of(e));
             }

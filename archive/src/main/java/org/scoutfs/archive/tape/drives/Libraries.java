@@ -45,7 +45,7 @@ public final class Libraries implements AutoCloseable {
         this.host = host;
         this.log = log;
         for (ArchiveStore store : stores) {
-            if (TapeStores.is(store)) {
+            if (TapeStores.isTapeStore(store)) {
                 TapeSettings read = TapeStores.data(store).settings();
                 if (read.host().equalsIgnoreCase(access.hostName().get())) {
                     settings.put(store.id(), read);
@@ -89,7 +89,7 @@ public final class Libraries implements AutoCloseable {
     public Library of(ArchiveStore store) throws IOException {
         Library library = opened(settings(store).library());
         if (!library.equals(spelled.get(store.id()))) {
-            TapeStores.data(store).cartridges().barcodes().forEach(library::spell);
+            TapeStores.data(store).cartridges().barcodes().forEach(library::addSpelling);
             spelled.put(store.id(), library);
         }
         return library;
@@ -164,7 +164,7 @@ public final class Libraries implements AutoCloseable {
     }
 
     /** Whether an absent cartridge was asked for within the last minute. Opens no library. */
-    public boolean wantCartridge() {
+    public boolean isCartridgeWanted() {
         lock.lock();
         try {
             return open.values().stream()
@@ -178,7 +178,7 @@ public final class Libraries implements AutoCloseable {
      * Closes the devices, so that other processes can use them, until they are needed again. Mounts that are in use
      * fail.
      */
-    public void release() {
+    public void closeDevices() {
         lock.lock();
         try {
             open.values().forEach(Library::close);
@@ -193,7 +193,7 @@ public final class Libraries implements AutoCloseable {
         lock.lock();
         try {
             closed = true;
-            release();
+            closeDevices();
         } finally {
             lock.unlock();
         }

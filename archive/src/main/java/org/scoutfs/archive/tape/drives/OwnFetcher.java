@@ -56,7 +56,7 @@ public final class OwnFetcher implements AutoCloseable {
                 }
             } finally {
                 // Unlocking makes the files that wait for this fetcher fail now.
-                release(lock);
+                unlock(lock);
             }
         } catch (IOException | InterruptedException e) {
             if (!closed) {
@@ -65,7 +65,7 @@ public final class OwnFetcher implements AutoCloseable {
         }
     }
 
-    private void release(ObjectStorage.Held lock) throws IOException {
+    private void unlock(ObjectStorage.Held lock) throws IOException {
         if (locks.remove(lock)) {
             lock.close();
         }
@@ -76,7 +76,7 @@ public final class OwnFetcher implements AutoCloseable {
         closed = true;
         libraries.close();
         for (ObjectStorage.Held lock : locks) {
-            release(lock);
+            unlock(lock);
         }
     }
 }

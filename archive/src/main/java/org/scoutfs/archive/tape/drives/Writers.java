@@ -28,15 +28,15 @@ public final class Writers {
     }
 
     /** Claims a cartridge for the calling writer. Returns false if another writer has claimed it. */
-    boolean take(String barcode) {
+    boolean claim(String barcode) {
         return taken.add(barcode);
     }
 
-    boolean isTaken(String barcode) {
+    boolean isClaimed(String barcode) {
         return taken.contains(barcode);
     }
 
-    void leave(String barcode) {
+    void unclaim(String barcode) {
         taken.remove(barcode);
     }
 
@@ -44,7 +44,7 @@ public final class Writers {
      * Returns whether a cartridge has failed more than twice. Such a cartridge is chosen only if there is no better
      * one.
      */
-    boolean failsAgain(String barcode) {
+    boolean failsRepeatedly(String barcode) {
         return failures.getOrDefault(barcode, 0) > 2;
     }
 
@@ -52,13 +52,13 @@ public final class Writers {
         failures.merge(barcode, times, Integer::sum);
     }
 
-    void worked(String barcode) {
+    void noteSuccess(String barcode) {
         failures.remove(barcode);
         last = barcode;
     }
 
     /** Resets the failure count of a cartridge, after an operator has said that the cause is gone. */
-    public void forgive(String barcode) {
+    public void resetFailures(String barcode) {
         failures.remove(barcode);
     }
 

@@ -62,16 +62,16 @@ public final class Barcodes {
     }
 
     /** Returns whether the job's store has indexes from a cartridge, even if the cartridge record is gone. */
-    static boolean hasTraces(JobContext job, String barcode) throws IOException {
+    static boolean hasIndexes(JobContext job, String barcode) throws IOException {
         List<ObjectStorage.Info> first = new ArrayList<>();
-        job.store().storage().forEach(TapeData.ARCHIVES + barcode + "/", object -> !first.add(object));
+        job.store().storage().forEach(TapeData.INDEX_PREFIX + barcode + "/", object -> !first.add(object));
         return !first.isEmpty();
     }
 
     /** Returns another store of this process that has a record of the cartridge, or null if there is none. */
     static @Nullable ArchiveStore otherOwner(JobContext job, String barcode) throws IOException {
         for (ArchiveStore store : job.stores()) {
-            if (TapeStores.is(store) && store.id() != job.store().id() && knows(store, barcode)) {
+            if (TapeStores.isTapeStore(store) && store.id() != job.store().id() && knows(store, barcode)) {
                 return store;
             }
         }
@@ -81,7 +81,7 @@ public final class Barcodes {
     /** Whether the store of the job has no sign that a cartridge is, or was, one of its own. */
     static boolean isForeign(JobContext job, String barcode) throws IOException {
         return !knows(job.store(), barcode)
-                && !hasTraces(job, barcode)
+                && !hasIndexes(job, barcode)
                 && !TapeStores.data(job.store()).cartridges().wasRetired(barcode);
     }
 

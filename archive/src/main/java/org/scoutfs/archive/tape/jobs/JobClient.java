@@ -92,7 +92,7 @@ public final class JobClient {
                 lock = null;
                 if (runner != null) {
                     // the next holder of the lock needs the devices
-                    site.libraries().release();
+                    site.libraries().closeDevices();
                 }
             }
         }
@@ -108,7 +108,7 @@ public final class JobClient {
         if (lock == null) {
             lock = store.tryLock();
             if (lock != null) {
-                TapeStores.data(store).forget();
+                TapeStores.data(store).clearCaches();
                 runner = new JobRunner(site, store, () -> !isHeld());
             }
         }

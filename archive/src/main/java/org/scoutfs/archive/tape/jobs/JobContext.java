@@ -117,7 +117,7 @@ public final class JobContext {
         return stop.getAsBoolean();
     }
 
-    public void requireGoingOn() throws InterruptedIOException {
+    public void throwIfStopped() throws InterruptedIOException {
         if (isStopped()) {
             throw new InterruptedIOException("stopped");
         }

@@ -78,7 +78,7 @@ public final class LabelJob {
             throw new IOException("this drive has no robot: name one barcode, for the cartridge that is in it");
         }
         DriveWork.forEach(job.host(), job.drives(), Barcodes.resolve(job, typed), barcode -> {
-            job.requireGoingOn();
+            job.throwIfStopped();
             try {
                 labelNamed(barcode);
             } catch (UnfitException | RefusedException | AbsentException | TapeException | BadArgumentException e) {
@@ -122,7 +122,7 @@ public final class LabelJob {
         while (done.get() < wanted && !left.isEmpty()) {
             List<String> next = left.subList(0, Math.min(left.size(), wanted - done.get()));
             DriveWork.forEach(job.host(), job.drives(), next, barcode -> {
-                job.requireGoingOn();
+                job.throwIfStopped();
                 try {
                     label(barcode);
                     done.incrementAndGet();
@@ -145,7 +145,7 @@ public final class LabelJob {
             job.progress("labelling " + barcode);
             try {
                 Cartridge own = ownOrErasable(mount);
-                job.print(barcode + (own == null ? write(mount, barcode) : recognize(own, barcode)));
+                job.print(barcode + (own == null ? write(mount, barcode) : recordExistingLabel(own, barcode)));
             } catch (TapeException e) {
                 mount.failed(e);
                 throw e;
@@ -191,7 +191,7 @@ public final class LabelJob {
         // repack needs them to recreate its copies.
         if (record != null
                 ? !record.isEmpty() || record.state() != State.LOST && !library.hasRobot()
-                : Barcodes.hasTraces(job, barcode)) {
+                : Barcodes.hasIndexes(job, barcode)) {
             throw new UnfitException("this cartridge is blank, but the store has one with that barcode: take another"
                     + " barcode, or give the former cartridge up with 'scoutfs tape lose' and 'repack'");
         }
@@ -202,7 +202,7 @@ public final class LabelJob {
         } else {
             Cartridge.labelByForce(mount.drive(), label);
         }
-        library.spell(barcode);
+        library.addSpelling(barcode);
         data.cartridges().put(CartridgeRecord.of(label));
         return " is labelled";
     }
@@ -211,7 +211,7 @@ public final class LabelJob {
      * Handles a cartridge that already has a label of this store, and returns the rest of the result line. Records the
      * cartridge if it holds only a label, as happens when a job is killed between writing the label and the record.
      */
-    private String recognize(Cartridge cartridge, String barcode) throws IOException {
+    private String recordExistingLabel(Cartridge cartridge, String barcode) throws IOException {
         Label label = cartridge.label();
         if (!label.barcode().equals(barcode)) {
             throw new UnfitException("it is labelled already, as " + ShownText.of(label.barcode()));
@@ -227,7 +227,7 @@ public final class LabelJob {
             throw new UnfitException(
                     "it has tar files of this store, which lacks their record: 'scoutfs tape verify'" + " reads them");
         }
-        if (record != null ? !record.isEmpty() : Barcodes.hasTraces(job, barcode)) {
+        if (record != null ? !record.isEmpty() : Barcodes.hasIndexes(job, barcode)) {
             throw new UnfitException("the store has tar files on another cartridge with that barcode; if that is gone,"
                     + " give it up with 'scoutfs tape lose' and 'repack'");
         }

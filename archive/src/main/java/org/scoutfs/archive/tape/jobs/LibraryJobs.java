@@ -25,7 +25,7 @@ public final class LibraryJobs {
 
     private LibraryJobs() {}
 
-    public static void takeIn(JobContext job) throws IOException {
+    public static void importCartridges(JobContext job) throws IOException {
         Library library = job.library();
         job.progress("taking inventory");
         for (String barcode : library.importAll()) {
@@ -42,7 +42,7 @@ public final class LibraryJobs {
     public static void export(JobContext job) throws IOException {
         Library library = job.library();
         for (String barcode : Barcodes.resolve(job, job.arguments())) {
-            job.requireGoingOn();
+            job.throwIfStopped();
             job.progress("exporting " + barcode);
             try {
                 ArchiveStore other = Barcodes.otherOwner(job, barcode);
@@ -90,7 +90,7 @@ public final class LibraryJobs {
                 job.problem("the drive gets no more work, but may still have a cartridge: " + drive.why());
                 return;
             }
-            job.requireGoingOn();
+            job.throwIfStopped();
             job.host().clock().sleep(POLL_NANOS);
         }
         job.print("the drive " + serial + " is drained and empty");

@@ -25,7 +25,7 @@ public final class RebuildJob implements Rebuild.Watch {
         Set<String> _ = job.library().inventory();
         Rebuild rebuild =
                 new Rebuild(job.library(), job.drives(), job.host(), Scope.of(job.arguments()), new RebuildJob(job));
-        rebuild.passOver(job.stores());
+        rebuild.noteKnownCartridges(job.stores());
         rebuild.run(List.of(WarmPlace.of(job.store())), settings.host(), settings.library());
     }
 

@@ -43,14 +43,15 @@ final class TapeOutlook {
         if (plain.step() == Explanation.Step.ARCHIVE && plain.whenSeconds() != 0) {
 
             return archive(stores.stream()
-                    .filter(store -> TapeStores.is(store) && file.lacking().contains(store.id()))
+                    .filter(store ->
+                            TapeStores.isTapeStore(store) && file.lacking().contains(store.id()))
                     .toList());
         }
         List<ArchiveStore> sources =
                 stores.stream().filter(store -> copies.contains(store.id())).toList();
         boolean onlyOnTape = file.state().offline() > 0
                 && !sources.isEmpty()
-                && sources.stream().allMatch(TapeStores::is);
+                && sources.stream().allMatch(TapeStores::isTapeStore);
         return onlyOnTape ? stage(sources) : plain;
     }
 
@@ -60,9 +61,9 @@ final class TapeOutlook {
             TapeProgress tape = progress(store);
             LibraryReport library = tape.library();
             if (library == null) {
-                return plain.heldUp(UNSERVED);
+                return plain.blocked(UNSERVED);
             } else if (!tape.writeProblem().isEmpty()) {
-                return plain.heldUp("waits, since tape cannot be written now");
+                return plain.blocked("waits, since tape cannot be written now");
             }
             boolean joins =
                     plain.whenSeconds() <= Math.max(now, library.queues().dueSeconds())
@@ -98,16 +99,16 @@ final class TapeOutlook {
             }
         }
         if (absent.isEmpty()) {
-            return requested ? plain.heldUp(UNSERVED) : plain;
+            return requested ? plain.blocked(UNSERVED) : plain;
         }
         return requested
-                ? plain.heldUp("waits for the cartridge " + absent + ", which cannot be loaded now")
+                ? plain.blocked("waits for the cartridge " + absent + ", which cannot be loaded now")
                 : plain.with(plain.whenSeconds(), plain.text() + "; its cartridge " + absent + " cannot be loaded now");
     }
 
     private List<String> barcodes(ArchiveStore store) throws IOException {
         ArchiveRecord record = ArchiveRecord.of(file.facts(), store);
-        Address origin = record == null ? null : TapeObject.origin(record.place());
+        Address origin = record == null ? null : TapeObject.origin(record.location());
         // Bypasses this agent's cache, because another host may have repacked the copy.
         TapeData data = new TapeData(store.storage(), store.id());
         List<String> barcodes = new ArrayList<>();

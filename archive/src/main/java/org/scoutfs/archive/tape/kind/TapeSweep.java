@@ -102,17 +102,17 @@ final class TapeSweep implements AutoCloseable {
 
     void run() throws FsException, IOException {
         boolean dryRun = job.dryRun();
-        data.forget();
+        data.clearCaches();
         List<CartridgeRecord> cartridges = data.cartridges().all();
-        indexes.add(store.storage(), TapeData.ARCHIVES);
+        indexes.add(store.storage(), TapeData.INDEX_PREFIX);
         indexes.forEach(this::read);
         decideAll(job.cutOff(), job.writingSeconds());
         sweep.reportWaiting();
         if (!dryRun) {
-            sweep.confirm();
+            sweep.checkDecisionsValid();
         }
         SortedLines.Cursor cursor = dead.cursor();
-        indexes.forEach(index -> note(index.name().substring(TapeData.ARCHIVES.length()), cursor, dryRun));
+        indexes.forEach(index -> note(index.name().substring(TapeData.INDEX_PREFIX.length()), cursor, dryRun));
         for (CartridgeRecord cartridge : dryRun ? List.<CartridgeRecord>of() : cartridges) {
             if (!cartridge.isEmpty()) {
                 notes.putSum(cartridge, neededBytes.getOrDefault(cartridge.barcode(), 0L));
@@ -121,15 +121,15 @@ final class TapeSweep implements AutoCloseable {
     }
 
     private void read(ObjectStorage.Info index) throws IOException {
-        Address address = Address.parse(index.name().substring(TapeData.ARCHIVES.length()) + "@0");
+        Address address = Address.parse(index.name().substring(TapeData.INDEX_PREFIX.length()) + "@0");
         CartridgeRecord cartridge = address == null ? null : data.cartridgeOf(address);
         if (address == null || cartridge == null) {
             return;
         }
-        TarFile tarFile = data.archive(address);
+        TarFile tarFile = data.tarFile(address);
         if (tarFile == null) {
             store.checkPresent();
-            report.problem(report.where(index.name())
+            report.problem(report.fullName(index.name())
                     + " is damaged, and the copies that this index lists are kept: 'scoutfs tape verify "
                     + address.barcode() + "' reads it from the cartridge");
             neededBytes.merge(address.barcode(), cartridge.bytes(), Math::max);
@@ -137,10 +137,10 @@ final class TapeSweep implements AutoCloseable {
         }
         for (Member member : tarFile.members()) {
             if (!member.isVoid() && member.file().kind() == SourceFile.Kind.USER) {
-                Address at = Address.of(cartridge.label(), tarFile.place(), member.offset());
+                Address at = Address.of(cartridge.label(), tarFile.location(), member.offset());
                 Address origin = Objects.requireNonNullElse(member.origin(), at);
                 pieces.add(new Piece(
-                                new CopyLocation.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), 0),
+                                new CopyLocation.Part(TapeData.INDEX_PREFIX + origin.tarFileName(), origin.offset(), 0),
                                 member.file().inode(),
                                 member.file().dataVersion(),
                                 index.modifiedSeconds(),
@@ -185,7 +185,8 @@ final class TapeSweep implements AutoCloseable {
             if (needed) {
                 neededBytes.merge(piece.at.barcode(), piece.bytes, Long::sum);
             } else {
-                dead.add(piece.at.archive() + " " + piece.at.offset() + " " + piece.bytes + " " + (piece.number == 0));
+                dead.add(piece.at.tarFileName() + " " + piece.at.offset() + " " + piece.bytes + " "
+                        + (piece.number == 0));
             }
         }
     }
@@ -195,7 +196,7 @@ final class TapeSweep implements AutoCloseable {
      * version counts, because it may be the only one left.
      */
     private boolean isNamed(CopyLocation copy, ArchiveRecord record) throws IOException {
-        Address origin = TapeObject.origin(record.place());
+        Address origin = TapeObject.origin(record.location());
         return origin != null
                 && (origin.equals(TapeObject.origin(copy))
                         || record.version() == copy.name().version()
@@ -218,7 +219,7 @@ final class TapeSweep implements AutoCloseable {
         if (!dryRun && !now.equals(before)) {
             notes.put(tarFile, now);
         }
-        report.noted(tarFile, copies, bytes);
+        report.countObsoleteOnTape(tarFile, copies, bytes);
     }
 
     @Override

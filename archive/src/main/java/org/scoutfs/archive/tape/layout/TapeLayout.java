@@ -64,8 +64,8 @@ public final class TapeLayout implements Layout {
      * have changed that state.
      */
     @Override
-    public MediumState mediumState(CopyLocation place) throws IOException {
-        Address origin = TapeObject.origin(place);
+    public MediumState mediumState(CopyLocation location) throws IOException {
+        Address origin = TapeObject.origin(location);
         return switch (origin == null ? CartridgeRecord.State.OPEN : new TapeData(storage, storeId).stateOf(origin)) {
             case OPEN, FULL -> MediumState.TRUSTED;
             case SUSPECT, DISABLED -> MediumState.SUSPECT;
@@ -80,9 +80,9 @@ public final class TapeLayout implements Layout {
     }
 
     @Override
-    public ObjectBytes openEarlier(CopyLocation place) throws IOException {
-        Address origin = TapeObject.origin(place);
-        return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, false));
+    public ObjectBytes openEarlier(CopyLocation location) throws IOException {
+        Address origin = TapeObject.origin(location);
+        return open(location, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, false));
     }
 
     @Override
@@ -95,8 +95,8 @@ public final class TapeLayout implements Layout {
     }
 
     @Override
-    public void forget() {
-        data.forget();
+    public void dropCaches() {
+        data.clearCaches();
     }
 
     @Override
@@ -110,8 +110,8 @@ public final class TapeLayout implements Layout {
                 + " is a tape store, which only its agent writes; 'scoutfs tape repack' replaces damaged copies");
     }
 
-    private Copy find(CopyLocation place) throws IOException {
-        return find(place, TapeReader.NONE);
+    private Copy find(CopyLocation location) throws IOException {
+        return find(location, TapeReader.NONE);
     }
 
     private Copy find(CopyLocation place, TapeReader reader) throws IOException {
@@ -122,13 +122,13 @@ public final class TapeLayout implements Layout {
         }
         List<TapePiece> pieces = data.pieces(origin);
         if (pieces.isEmpty()) {
-            for (Address next = data.unreadArchive(origin); next != null; next = data.unreadArchive(origin)) {
+            for (Address next = data.nextUnreadTarFile(origin); next != null; next = data.nextUnreadTarFile(origin)) {
                 reader.readIndex(storeId, place, next);
             }
             pieces = data.pieces(origin);
         }
         if (pieces.isEmpty()) {
-            data.forget();
+            data.clearCaches();
             pieces = data.pieces(origin);
         }
         if (pieces.isEmpty()) {
@@ -148,7 +148,7 @@ public final class TapeLayout implements Layout {
      * Throws if a rebuild has not read all cartridges yet. Until it has, a missing copy counts as unreadable, not as
      * damaged.
      */
-    private void requireAllSeen(CopyLocation place) throws IOException {
+    private void requireAllSeen(CopyLocation location) throws IOException {
         List<String> unseen = data.cartridges().all().stream()
                 .filter(record -> record.state() == CartridgeRecord.State.UNSEEN)
                 .map(CartridgeRecord::barcode)
@@ -156,7 +156,7 @@ public final class TapeLayout implements Layout {
                 .toList();
         if (!unseen.isEmpty()) {
             throw new UnreadableObjectException(
-                    where(place),
+                    where(location),
                     new IOException("it may be on a cartridge that the rebuild has not seen, such as "
                             + String.join(" ", unseen) + ": insert it and run 'scoutfs tape rebuild'"));
         }
@@ -167,21 +167,21 @@ public final class TapeLayout implements Layout {
     }
 
     @Override
-    public ObjectBytes open(CopyLocation place) throws IOException {
-        Address origin = throughOwner ? TapeObject.origin(place) : null;
-        return open(place, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, true));
+    public ObjectBytes open(CopyLocation location) throws IOException {
+        Address origin = throughOwner ? TapeObject.origin(location) : null;
+        return open(location, origin == null ? TapeReader.NONE : new FetchedCopies(storage, origin, true));
     }
 
     void readThroughOwner(boolean on) {
         throughOwner = on;
     }
 
-    ObjectBytes open(CopyLocation place, TapeReader reader) throws IOException {
-        Copy copy = find(place, reader);
+    ObjectBytes open(CopyLocation location, TapeReader reader) throws IOException {
+        Copy copy = find(location, reader);
         return new ObjectBytes() {
             @Override
             public String where() {
-                return TapeLayout.this.where(place);
+                return TapeLayout.this.where(location);
             }
 
             @Override
@@ -194,12 +194,12 @@ public final class TapeLayout implements Layout {
                 return copy.object.read(
                         to,
                         position,
-                        (piece, part, buffer) -> reader.read(storeId, place, copy.pieces.get(piece), part, buffer));
+                        (piece, part, buffer) -> reader.read(storeId, location, copy.pieces.get(piece), part, buffer));
             }
 
             @Override
             public void requireLoaded() throws IOException {
-                reader.requireLoaded(storeId, place, copy.pieces.getFirst());
+                reader.requireLoaded(storeId, location, copy.pieces.getFirst());
             }
 
             @Override
@@ -211,15 +211,15 @@ public final class TapeLayout implements Layout {
 
     /** Returns the size of a copy, under the name of the index that lists its first piece. */
     @Override
-    public ObjectStorage.Info inspect(CopyLocation place) throws IOException {
-        Copy copy = find(place);
-        String index = TapeData.ARCHIVES + copy.pieces.getFirst().address().archive();
+    public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
+        Copy copy = find(location);
+        String index = TapeData.INDEX_PREFIX + copy.pieces.getFirst().address().tarFileName();
         return new ObjectStorage.Info(index, copy.object.bytes(), 0, true, "");
     }
 
     @Override
-    public void requireTrusted(CopyLocation place) throws IOException {
-        for (TapePiece piece : find(place).pieces) {
+    public void requireTrusted(CopyLocation location) throws IOException {
+        for (TapePiece piece : find(location).pieces) {
             CartridgeRecord cartridge = data.cartridgeOf(piece.address());
             if (cartridge == null || !cartridge.isTrusted()) {
                 boolean unseen = cartridge != null && cartridge.state() == CartridgeRecord.State.UNSEEN;

@@ -36,17 +36,18 @@ public final class TapeObject {
     }
 
     /** Returns the location to put into the file's record. It stays valid when the pieces are moved. */
-    public CopyLocation place(Address origin) {
+    public CopyLocation location(Address origin) {
         return new CopyLocation(
-                name(), new CopyLocation.Part(TapeData.ARCHIVES + origin.archive(), origin.offset(), contentBytes));
+                name(),
+                new CopyLocation.Part(TapeData.INDEX_PREFIX + origin.tarFileName(), origin.offset(), contentBytes));
     }
 
     /** Returns the address where the first piece of a copy was first written, or null if the copy is not on tape. */
-    public static @Nullable Address origin(CopyLocation place) {
-        CopyLocation.Part part = place.in();
-        return part == null || !part.object().startsWith(TapeData.ARCHIVES)
+    public static @Nullable Address origin(CopyLocation location) {
+        CopyLocation.Part part = location.in();
+        return part == null || !part.object().startsWith(TapeData.INDEX_PREFIX)
                 ? null
-                : Address.parse(part.object().substring(TapeData.ARCHIVES.length()) + "@" + part.offset());
+                : Address.parse(part.object().substring(TapeData.INDEX_PREFIX.length()) + "@" + part.offset());
     }
 
     ObjectName name() {

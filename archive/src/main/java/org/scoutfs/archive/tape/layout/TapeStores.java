@@ -12,7 +12,7 @@ public final class TapeStores {
     private TapeStores() {}
 
     /** Whether the contents of a store are on cartridges. */
-    public static boolean is(ArchiveStore store) {
+    public static boolean isTapeStore(ArchiveStore store) {
         return store.layout() instanceof TapeLayout;
     }
 
@@ -22,7 +22,7 @@ public final class TapeStores {
 
     /** Returns prune's notes about unneeded copies, for the store's current history. */
     public static DeadCopies deadCopies(ArchiveStore store) throws IOException {
-        return new DeadCopies(store.storage(), store.history());
+        return new DeadCopies(store.storage(), store.historyId());
     }
 
     /** Opens a copy like {@link ArchiveStore#open(CopyLocation)}, and reads its contents through the given reader. */

@@ -67,7 +67,7 @@ public final class CartridgeCheck {
      */
     private List<String> due(long ageSeconds) throws IOException {
         store.checkPresent();
-        data.forget();
+        data.clearCaches();
         long since =
                 ageSeconds == 0 ? Long.MAX_VALUE : job.host().clock().wallTime().seconds() - ageSeconds;
         List<CartridgeRecord> unread = UnreadCartridges.since(data, Math.max(1, since));
@@ -78,9 +78,9 @@ public final class CartridgeCheck {
 
     private void verify(String barcode) throws IOException {
         // The cached data may no longer be in the warm place.
-        data.forget();
+        data.clearCaches();
         CartridgeRecord before = data.cartridges().get(barcode);
-        before = before == null ? recordAnew(barcode) : before;
+        before = before == null ? recreateRecord(barcode) : before;
         if (before.state() == State.LOST) {
             throw new IOException("it was given up as lost; if it is back, run 'scoutfs tape lose --undo'");
         }
@@ -94,8 +94,8 @@ public final class CartridgeCheck {
         long began = job.host().clock().wallTime().seconds();
         try (CartridgeTurns turns = Cartridges.turns(job, label)) {
             turns.mount();
-            int expected = data.lastArchive(Cartridges.record(job, label));
-            CartridgeScan scan = Cartridges.scan(job, turns, label.place(), job::problem);
+            int expected = data.lastFileNumber(Cartridges.record(job, label));
+            CartridgeScan scan = Cartridges.scan(job, turns, label.location(), job::problem);
             scan.run();
             if (scan.end() <= expected && !scan.hasProblems()) {
                 scan.damaged(
@@ -105,7 +105,7 @@ public final class CartridgeCheck {
             int errors = before.errors();
             // The error count is compared, because a recall may have failed between two turns.
             data.cartridges().change(label, now -> now.verified(began, !scan.hasProblems() && now.errors() == errors));
-            TapeDamage.removeHealed(job);
+            TapeDamage.removeRepaired(job);
             job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
                     + (scan.recorded() == 0 ? "" : "indexes made anew " + scan.recorded() + "; ")
                     + (scan.hasProblems()
@@ -118,7 +118,7 @@ public final class CartridgeCheck {
      * Creates a new record from the cartridge's label. The cartridge is closed for writing, because the lost record may
      * have had a reason to close it.
      */
-    private CartridgeRecord recordAnew(String barcode) throws IOException {
+    private CartridgeRecord recreateRecord(String barcode) throws IOException {
         Label label = CartridgeTurns.labelOf(job.library(), barcode, job::isStopped);
         if (!label.store().equals(data.store())) {
             throw new IOException("it is " + ShownText.of(label.barcode()) + " of store " + ShownText.of(label.store())
@@ -127,7 +127,7 @@ public final class CartridgeCheck {
         if (!label.barcode().equals(barcode)) {
             throw new IOException("its label says " + label.barcode() + "; give it that barcode");
         }
-        CartridgeRecord record = CartridgeRecord.of(label).atLeast(State.FULL);
+        CartridgeRecord record = CartridgeRecord.of(label).worsenedTo(State.FULL);
         data.cartridges().put(record);
         job.print(barcode + ": its record is made anew; it takes no archives until 'scoutfs tape open'");
         return record;
@@ -149,7 +149,7 @@ public final class CartridgeCheck {
             }
             return true;
         });
-        for (int number : members.unknown()) {
+        for (int number : members.filesWithoutIndex()) {
             job.problem("cartridge " + turns.label().barcode() + ": the contents of tape file " + number
                     + " are unknown, since the store lacks its index too");
         }

@@ -40,8 +40,8 @@ public final class CartridgeUse {
                                 ? "it was given up as lost; if it is back, run 'scoutfs tape lose --undo'"
                                 : "it was not read since the warm place was lost: run 'scoutfs tape rebuild' first");
             }
-            TapeStores.data(job.store()).cartridges().change(before.label(), record -> after(record, wanted));
-            job.libraries().writers(job.store()).forgive(barcode);
+            TapeStores.data(job.store()).cartridges().change(before.label(), record -> withUse(record, wanted));
+            job.libraries().writers(job.store()).resetFailures(barcode);
             job.library().retryStuck();
             switch (Cartridges.record(job, barcode).state()) {
                 case OPEN -> job.print(barcode + " is open, and takes archives while it has room");
@@ -62,13 +62,13 @@ public final class CartridgeUse {
     }
 
     /** Returns the record after one of these commands. None of them turns a suspect cartridge into a trusted one. */
-    private static CartridgeRecord after(CartridgeRecord record, State wanted) {
+    private static CartridgeRecord withUse(CartridgeRecord record, State wanted) {
         if (wanted == State.DISABLED) {
             return (record.state() == State.SUSPECT && record.errors() == 0 ? record.failed("it was suspect") : record)
-                    .atLeast(wanted);
+                    .worsenedTo(wanted);
         }
         return record.state() == State.DISABLED
-                ? record.in(record.errors() > 0 ? State.SUSPECT : wanted)
-                : record.state().isTrusted() ? record.in(wanted) : record;
+                ? record.withState(record.errors() > 0 ? State.SUSPECT : wanted)
+                : record.state().isTrusted() ? record.withState(wanted) : record;
     }
 }

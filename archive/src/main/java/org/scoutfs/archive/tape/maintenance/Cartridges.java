@@ -30,13 +30,13 @@ final class Cartridges {
     static void forEach(JobContext job, int together, List<String> barcodes, String what, DriveWork.Step step)
             throws IOException {
         DriveWork.forEach(job.host(), together, barcodes, barcode -> {
-            job.requireGoingOn();
+            job.throwIfStopped();
             job.progress(barcode + ": beginning to " + what);
             try {
                 Barcodes.requireKnown(job, barcode);
                 step.run(barcode);
             } catch (IOException e) {
-                job.requireGoingOn();
+                job.throwIfStopped();
                 job.store().checkPresent();
                 job.problem("cannot " + what + " " + barcode, e);
             }

@@ -80,7 +80,7 @@ final class EarlierCopies {
         Set<Copy> copies = found.get(new Version(record.object().ino(), record.version(), record.size()));
         for (ArchiveStore store : stores.all()) {
             if (copies != null && store.id() == record.store() && store.id() != own.id()) {
-                copies.add(new Copy(store, record.place()));
+                copies.add(new Copy(store, record.location()));
             }
         }
     }

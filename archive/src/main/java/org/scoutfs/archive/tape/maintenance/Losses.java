@@ -26,7 +26,7 @@ public final class Losses {
     private static void lose(JobContext job, String barcode) throws IOException {
         TapeStores.data(job.store())
                 .cartridges()
-                .change(Cartridges.record(job, barcode).label(), record -> record.atLeast(State.LOST));
+                .change(Cartridges.record(job, barcode).label(), record -> record.worsenedTo(State.LOST));
         job.print(
                 barcode + " is lost; 'scoutfs tape repack' makes its copies anew from the other stores and the volume");
     }

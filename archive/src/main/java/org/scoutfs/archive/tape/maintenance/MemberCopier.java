@@ -180,9 +180,9 @@ final class MemberCopier {
      *
      * @return the tar files that were written
      */
-    List<Address> catalog() throws IOException {
+    List<Address> writeCatalog() throws IOException {
         List<Address> written = new ArrayList<>();
-        write(null, (to, tarFile) -> written.add(Address.of(to, tarFile.place(), 0)), writer -> {
+        write(null, (to, tarFile) -> written.add(Address.of(to, tarFile.location(), 0)), writer -> {
             written.clear();
             new CatalogOnTape(job.store(), job.host()).writeAllStates(writer, job::isStopped);
         });
@@ -215,7 +215,7 @@ final class MemberCopier {
                             .copyingTo(destinations, source)) {
                 writing.to(writer);
                 writer.confirm();
-                job.requireGoingOn();
+                job.throwIfStopped();
                 return;
             } catch (NoCartridgeException | AbsentException | InterruptedIOException e) {
                 throw e;
@@ -233,7 +233,7 @@ final class MemberCopier {
     private void pause(long nanos) throws InterruptedIOException {
         try {
             for (long left = nanos; left > 0; left -= STOP_POLL_NANOS) {
-                job.requireGoingOn();
+                job.throwIfStopped();
                 job.host().clock().sleep(STOP_POLL_NANOS);
             }
         } catch (InterruptedException e) {

@@ -61,13 +61,13 @@ final class NeededMembers {
     boolean forEach(IntPredicate tapeFiles, Visitor visitor) throws IOException {
         DeadCopies notes = TapeStores.deadCopies(job.store());
         unknown.clear();
-        int last = data.lastArchive(Cartridges.record(job, label));
+        int last = data.lastFileNumber(Cartridges.record(job, label));
         for (int number = 1; number <= last; number++) {
-            job.requireGoingOn();
+            job.throwIfStopped();
             if (!tapeFiles.test(number)) {
                 continue;
             }
-            TarFile tarFile = data.archive(label, number);
+            TarFile tarFile = data.tarFile(label, number);
             if (tarFile == null) {
                 job.store().checkPresent();
                 unknown.add(number);
@@ -79,11 +79,11 @@ final class NeededMembers {
     }
 
     private boolean visit(TarFile tarFile, DeadCopies notes, Visitor visitor) throws IOException {
-        Set<Long> dead = notes.of(Address.of(label, tarFile.place(), 0).archive());
+        Set<Long> dead = notes.of(Address.of(label, tarFile.location(), 0).tarFileName());
         for (Member member : tarFile.members()) {
             if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid() && !dead.contains(member.offset())) {
-                TapePiece piece =
-                        new TapePiece(Address.of(label, tarFile.place(), member.offset()), tarFile.place(), member);
+                TapePiece piece = new TapePiece(
+                        Address.of(label, tarFile.location(), member.offset()), tarFile.location(), member);
                 if (!visitor.visit(piece, copyOf(piece))) {
                     return false;
                 }
@@ -117,14 +117,14 @@ final class NeededMembers {
     }
 
     /** Returns the numbers of the tape files for which the last pass found no index. */
-    SortedSet<Integer> unknown() {
+    SortedSet<Integer> filesWithoutIndex() {
         return unknown;
     }
 
     /** Returns whether the cartridge holds a file of the catalog. Such files are not copied like other members. */
     boolean hasCatalog() throws IOException {
-        for (int number = data.lastArchive(Cartridges.record(job, label)); number > 0; number--) {
-            TarFile tarFile = data.archive(label, number);
+        for (int number = data.lastFileNumber(Cartridges.record(job, label)); number > 0; number--) {
+            TarFile tarFile = data.tarFile(label, number);
             if (tarFile != null
                     && tarFile.members().stream()
                             .anyMatch(member -> member.file().kind() == SourceFile.Kind.CATALOG)) {

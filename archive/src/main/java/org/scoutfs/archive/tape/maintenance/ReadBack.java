@@ -50,12 +50,12 @@ final class ReadBack {
         }
     }
 
-    static void forget(ArchiveStore store, String barcode) throws IOException {
+    static void deleteNote(ArchiveStore store, String barcode) throws IOException {
         store.storage().delete(List.of(PREFIX + barcode));
     }
 
     boolean has(TapePiece copy) {
-        return read.contains(copy.address().archive());
+        return read.contains(copy.address().tarFileName());
     }
 
     /**
@@ -95,16 +95,16 @@ final class ReadBack {
     }
 
     private void read(CartridgeTurns turns, int number) throws IOException {
-        TarFile tarFile = data.archive(turns.label(), number);
+        TarFile tarFile = data.tarFile(turns.label(), number);
         if (tarFile == null) {
             return;
         }
         MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
         for (Member member : tarFile.members()) {
-            Address address = Address.of(turns.label(), tarFile.place(), member.offset());
-            turns.check(new TapePiece(address, tarFile.place(), member), buffer);
+            Address address = Address.of(turns.label(), tarFile.location(), member.offset());
+            turns.check(new TapePiece(address, tarFile.location(), member), buffer);
         }
-        read.add(Address.of(turns.label(), tarFile.place(), 0).archive());
+        read.add(Address.of(turns.label(), tarFile.location(), 0).tarFileName());
         if (read.size() % NOTED_TOGETHER == 0) {
             save();
         }

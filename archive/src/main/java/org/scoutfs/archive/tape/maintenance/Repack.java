@@ -104,7 +104,7 @@ public final class Repack {
      * @return whether the cartridge is now free or retired
      */
     private boolean repack(String barcode, Predicate<String> destinations) throws IOException {
-        data.forget();
+        data.clearCaches();
         if (data.cartridges().get(barcode) == null && data.cartridges().wasRetired(barcode)) {
             return finish(barcode, " is retired");
         }
@@ -121,10 +121,10 @@ public final class Repack {
         boolean lost = before.state() == State.LOST;
         boolean copies = !members.areCopied();
         if (copies || members.hasCatalog()) {
-            requireMeans(copies && !lost, destinations);
+            requireDrivesAndDestination(copies && !lost, destinations);
         }
         if (!lost) {
-            close(label);
+            closeForWriting(label);
         }
         MemberCopier copier = new MemberCopier(job, label, members, destinations);
         ReadBack readBack = new ReadBack(job, label);
@@ -135,11 +135,11 @@ public final class Repack {
         }
         String copied = "copied " + ByteSizes.humanSpaced(copier.bytes()) + "; it ";
         if (!isEmptied(label, members, readBack)) {
-            TapeDamage.removeHealed(job);
+            TapeDamage.removeRepaired(job);
             job.print(barcode + ": " + copied + "is kept");
             return false;
         }
-        return finish(barcode, ": " + copied + giveUp(label, members, readBack));
+        return finish(barcode, ": " + copied + eraseOrRetire(label, members, readBack));
     }
 
     /**
@@ -158,7 +158,7 @@ public final class Repack {
      * gone back in time.
      */
     private boolean isFree(CartridgeRecord record) throws IOException {
-        if (record.state() != State.OPEN || data.lastArchive(record) > 0) {
+        if (record.state() != State.OPEN || data.lastFileNumber(record) > 0) {
             return false;
         }
         try (CartridgeTurns turns = Cartridges.turns(job, record.label())) {
@@ -169,7 +169,7 @@ public final class Repack {
     }
 
     /** Checks, before anything is changed, that there are enough drives and a destination cartridge. */
-    private void requireMeans(boolean twoDrives, Predicate<String> destinations) throws IOException {
+    private void requireDrivesAndDestination(boolean twoDrives, Predicate<String> destinations) throws IOException {
         if (twoDrives && job.library().drives() < 2) {
             throw new IOException("copying from one cartridge to another needs two tape drives in service");
         }
@@ -184,11 +184,11 @@ public final class Repack {
      * Closes a source for writing, while it is mounted, because a writer checks the record once it has the cartridge.
      * Also records the tar files that a killed writer may have left unrecorded.
      */
-    private void close(Label label) throws IOException {
+    private void closeForWriting(Label label) throws IOException {
         try (CartridgeTurns turns = Cartridges.turns(job, label)) {
             requireKnownLabel(turns);
             Mount mount = turns.mount();
-            data.cartridges().change(label, record -> record.atLeast(State.FULL));
+            data.cartridges().change(label, record -> record.worsenedTo(State.FULL));
             if (!Relabelling.isErased(mount, label)) {
                 Cartridges.scan(job, turns, Cartridges.record(job, label).last(), job::print)
                         .run();
@@ -212,7 +212,7 @@ public final class Repack {
         if (staging != null) {
             copier.fromElsewhere(staging);
         }
-        List<Address> catalog = members.hasCatalog() ? copier.catalog() : List.of();
+        List<Address> catalog = members.hasCatalog() ? copier.writeCatalog() : List.of();
         catalogs.put(barcode, catalog);
         return readBack.run(members, catalog);
     }
@@ -244,14 +244,15 @@ public final class Repack {
                             : "Repeat this when another copy can be read. A file that is replaced or removed"
                                     + " is no longer needed once 'scoutfs archive prune' has dropped its copy"));
         }
-        if (!members.unknown().isEmpty()) {
+        if (!members.filesWithoutIndex().isEmpty()) {
             job.problem(label.barcode() + ": the store lacks the index of tape file "
-                    + members.unknown().getFirst() + ", which 'scoutfs tape verify' reads from the cartridge");
+                    + members.filesWithoutIndex().getFirst()
+                    + ", which 'scoutfs tape verify' reads from the cartridge");
         }
-        return names.count() == 0 && members.unknown().isEmpty();
+        return names.count() == 0 && members.filesWithoutIndex().isEmpty();
     }
 
-    private String giveUp(Label label, NeededMembers members, ReadBack readBack) throws IOException {
+    private String eraseOrRetire(Label label, NeededMembers members, ReadBack readBack) throws IOException {
         CartridgeRecord record = Cartridges.record(job, label);
         if (retire || !record.isTrusted() || data.cartridges().isRetired(label)) {
             data.cartridges().retire(label);
@@ -281,9 +282,9 @@ public final class Repack {
      * @param what the text that follows the barcode in the result line
      */
     private boolean finish(String barcode, String what) throws IOException {
-        data.removeFormerArchives(barcode);
-        ReadBack.forget(store, barcode);
-        TapeDamage.removeHealed(job);
+        data.removeFormerTarFiles(barcode);
+        ReadBack.deleteNote(store, barcode);
+        TapeDamage.removeRepaired(job);
         job.print(barcode + what);
         return true;
     }

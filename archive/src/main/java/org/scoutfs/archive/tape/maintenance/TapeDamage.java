@@ -37,17 +37,17 @@ final class TapeDamage {
             return;
         }
         SourceFile file = piece.member().file();
-        CopyLocation other = place(store.damage().get(file.inode()));
+        CopyLocation other = locationOf(store.damage().get(file.inode()));
         if (other == null || other.name().version() <= file.dataVersion()) {
             CopyLocation location =
-                    new TapeObject(pieces.stream().map(TapePiece::member).toList()).place(origin);
+                    new TapeObject(pieces.stream().map(TapePiece::member).toList()).location(origin);
             store.damage()
                     .add(new DamageNotes.Note(
                             file.inode(), location.toString(), "/" + file.path() + ": " + why.getMessage()));
         }
     }
 
-    private static @Nullable CopyLocation place(DamageNotes.@Nullable Note note) {
+    private static @Nullable CopyLocation locationOf(DamageNotes.@Nullable Note note) {
         String[] words = note == null ? new String[0] : note.place().split(" ", -1);
         ObjectName name = words.length == 2 ? ObjectName.parse(words[0]) : null;
         return name == null ? null : new CopyLocation(name, CopyLocation.Part.parse(words[1]));
@@ -57,11 +57,11 @@ final class TapeDamage {
      * Removes the damage notes of copies that are now on sound cartridges. If a volume is mounted, also removes the
      * marks of their files.
      */
-    static void removeHealed(JobContext job) throws IOException {
+    static void removeRepaired(JobContext job) throws IOException {
         ArchiveStore store = job.store();
         Staging staging = job.staging();
         for (long ino : store.damage().inos()) {
-            CopyLocation location = place(store.damage().get(ino));
+            CopyLocation location = locationOf(store.damage().get(ino));
             if (location == null || !isTrusted(store, location)) {
                 continue;
             }

@@ -60,13 +60,13 @@ public final class Assignment {
         List<WarmPlace> places = new ArrayList<>();
         for (int i = 0; i < storages.size(); i++) {
             WarmPlace place = found.get(i);
-            places.add(place != null ? place : WarmPlace.begin(storages.get(i), free.remove()));
+            places.add(place != null ? place : WarmPlace.reserve(storages.get(i), free.remove()));
         }
         return places;
     }
 
     /** Returns the first few barcodes in parentheses, because people know a store by its barcodes, not by its id. */
-    static String some(Collection<String> barcodes) {
+    static String firstBarcodes(Collection<String> barcodes) {
         return "(" + barcodes.stream().sorted().limit(SHOWN_BARCODES).collect(Collectors.joining(" "))
                 + (barcodes.size() > SHOWN_BARCODES ? " and " + (barcodes.size() - SHOWN_BARCODES) + " more)" : ")");
     }
@@ -76,7 +76,7 @@ public final class Assignment {
             return "the library has no cartridge of a store that lacks a place: insert one";
         }
         String list = stores.entrySet().stream()
-                .map(store -> store.getKey() + " " + some(store.getValue()))
+                .map(store -> store.getKey() + " " + firstBarcodes(store.getValue()))
                 .collect(Collectors.joining(", "));
         return "the library has cartridges of " + Counted.of(stores.size(), "store") + ", for "
                 + Counted.of(places, "empty place") + ": " + list

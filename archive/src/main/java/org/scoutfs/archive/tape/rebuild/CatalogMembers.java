@@ -52,8 +52,8 @@ final class CatalogMembers {
     void forEach(CartridgeRecord record, Visitor visitor) throws IOException {
         Label label = record.label();
         for (int number = 1; number <= record.last().fileNumber(); number++) {
-            watch.requireGoingOn();
-            TarFile tarFile = data.archive(new Address(label.barcode(), label.labelling(), number, 0));
+            watch.throwIfStopped();
+            TarFile tarFile = data.tarFile(new Address(label.barcode(), label.labelling(), number, 0));
             for (Member member : tarFile == null ? List.<Member>of() : tarFile.members()) {
                 if (!member.isVoid()) {
                     visitor.member(new Address(label.barcode(), label.labelling(), number, member.offset()), member);
@@ -86,7 +86,7 @@ final class CatalogMembers {
         try {
             int done = 0;
             for (Map.Entry<Address, String> object : objects.entrySet()) {
-                watch.requireGoingOn();
+                watch.throwIfStopped();
                 if (storage.info(object.getValue()) == null) {
                     watch.progress("catalog: %,d of %,d files".formatted(done, objects.size()));
                     fetch(data.pieces(object.getKey()), object.getValue());

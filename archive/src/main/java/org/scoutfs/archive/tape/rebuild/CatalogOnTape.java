@@ -229,7 +229,7 @@ public final class CatalogOnTape {
         for (CatalogState state : states.subList(0, Math.max(0, states.size() - 1))) {
             try {
                 StateObjects objects = StateObjects.read(storage, state);
-                if (lacking(objects, sizes) == null) {
+                if (findBadSegment(objects, sizes) == null) {
                     sound.add(objects);
                 }
             } catch (DamagedObjectException e) {
@@ -244,7 +244,7 @@ public final class CatalogOnTape {
      *
      * @param sizes caches the lengths that earlier calls have found
      */
-    private @Nullable String lacking(StateObjects state, Map<String, Long> sizes) throws IOException {
+    private @Nullable String findBadSegment(StateObjects state, Map<String, Long> sizes) throws IOException {
         for (Map.Entry<String, Long> segment : state.segments().entrySet()) {
             if (!sizes.containsKey(segment.getKey())) {
                 ObjectStorage.Info found = storage.info(segment.getKey());
@@ -263,7 +263,7 @@ public final class CatalogOnTape {
      */
     private void requireWhole(StateObjects state) throws SourceException {
         try {
-            String segment = lacking(state, new HashMap<>());
+            String segment = findBadSegment(state, new HashMap<>());
             if (segment != null) {
                 throw new IOException(segment + " is missing or damaged: see 'scoutfs archive verify'");
             }
@@ -302,7 +302,7 @@ public final class CatalogOnTape {
     private byte[] contents(CopyFile file, StateObjects state) throws SourceException {
         try {
             return switch (file) {
-                case STORE -> storage.get(NewStore.MARK);
+                case STORE -> storage.get(NewStore.HEADER);
                 case HISTORY -> storage.info(StoreHistory.NAME) == null ? new byte[0] : storage.get(StoreHistory.NAME);
                 case SETTINGS -> storage.get(TapeSettings.NAME);
                 case CARTRIDGES ->

@@ -51,7 +51,7 @@ final class CatalogRecovery {
         List<CatalogCopy> copies = List.of();
         for (String below = "~"; below != null; ) {
             String oldest = fetchCopies(below);
-            copies = line();
+            copies = lineOfCopies();
             Collection<StateObjects> states = states(copies);
             fetchSegments(states);
             below = install(states) ? null : oldest;
@@ -82,7 +82,7 @@ final class CatalogRecovery {
     }
 
     /** Returns the newest copy that was read, followed by the older copies whose states led to it. */
-    private List<CatalogCopy> line() throws IOException {
+    private List<CatalogCopy> lineOfCopies() throws IOException {
         List<CatalogCopy> line = new ArrayList<>();
         for (String directory : CatalogCopy.directories(storage)) {
             CatalogCopy copy = CatalogCopy.read(storage, directory);

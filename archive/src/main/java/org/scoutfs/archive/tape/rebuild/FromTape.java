@@ -23,7 +23,7 @@ public final class FromTape {
      */
     public static boolean hasAgent(ObjectStorage storage) throws IOException {
         return WarmPlace.find(storage) != null
-                && storage.info(NewStore.MARK) != null
+                && storage.info(NewStore.HEADER) != null
                 && storage.isLocked(ArchiveStore.LOCK);
     }
 

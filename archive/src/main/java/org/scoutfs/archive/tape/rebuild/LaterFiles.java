@@ -85,7 +85,7 @@ final class LaterFiles {
 
     private void search(TapeData store, CartridgeRecord cartridge) throws FsException, IOException {
         for (int number = cartridge.last().fileNumber(); number > 0; number--) {
-            TarFile tarFile = store.archive(cartridge.label(), number);
+            TarFile tarFile = store.tarFile(cartridge.label(), number);
             if (tarFile == null) {
                 continue;
             }
@@ -94,7 +94,7 @@ final class LaterFiles {
             }
             for (Member member : tarFile.members()) {
                 if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid() && member.isLastPiece()) {
-                    Address here = Address.of(cartridge.label(), tarFile.place(), member.offset());
+                    Address here = Address.of(cartridge.label(), tarFile.location(), member.offset());
                     consider(store, Objects.requireNonNullElse(member.origin(), here), member);
                 }
             }
@@ -107,7 +107,7 @@ final class LaterFiles {
      */
     private void consider(TapeData store, Address origin, Member last) throws FsException, IOException {
         SourceFile file = last.file();
-        TarFile first = store.archive(origin);
+        TarFile first = store.tarFile(origin);
         if (first == null || !isLacking(store, file, first.written().seconds())) {
             return;
         }
@@ -123,7 +123,7 @@ final class LaterFiles {
             found.put(file.inode(), before);
         }
         CopyLocation location =
-                new TapeObject(pieces.stream().map(TapePiece::member).toList()).place(origin);
+                new TapeObject(pieces.stream().map(TapePiece::member).toList()).location(origin);
         before.records.putIfAbsent(
                 store.storeId(),
                 new ArchiveRecord(

@@ -73,7 +73,7 @@ public final class Rebuild {
 
         boolean isStopped();
 
-        default void requireGoingOn() throws InterruptedIOException {
+        default void throwIfStopped() throws InterruptedIOException {
             if (isStopped()) {
                 throw new InterruptedIOException("the rebuild was stopped; the next run resumes from here");
             }
@@ -93,10 +93,11 @@ public final class Rebuild {
      * Notes which cartridges belong to these stores, so that they are not loaded just to learn their store from the
      * label.
      */
-    public void passOver(List<ArchiveStore> stores) throws IOException {
+    public void noteKnownCartridges(List<ArchiveStore> stores) throws IOException {
         for (ArchiveStore store : stores) {
-            for (CartridgeRecord record :
-                    TapeStores.is(store) ? TapeStores.data(store).cartridges().all() : List.<CartridgeRecord>of()) {
+            for (CartridgeRecord record : TapeStores.isTapeStore(store)
+                    ? TapeStores.data(store).cartridges().all()
+                    : List.<CartridgeRecord>of()) {
                 if (record.state().compareTo(State.UNSEEN) < 0) {
                     storeOf.put(record.barcode(), record.label().store());
                 }
@@ -145,7 +146,7 @@ public final class Rebuild {
                 return null;
             }
             // The library may report the barcode with or without its media id.
-            library.spell(label.barcode());
+            library.addSpelling(label.barcode());
             storeOf.put(label.barcode(), label.store());
             return label;
         } catch (IOException e) {
@@ -172,7 +173,7 @@ public final class Rebuild {
         failed.clear();
         Set<WarmPlace> made = new HashSet<>();
         Set<String> tried = new HashSet<>();
-        spell(places);
+        registerSpellings(places);
         Set<String> next = scope.last().isEmpty() ? unseen(places) : last();
         do {
             tried.addAll(next);
@@ -181,7 +182,7 @@ public final class Rebuild {
                 boolean inUse = place.isInUse();
                 if (inUse || complete(place, hostName, libraryId)) {
                     made.add(place);
-                    spell(List.of(place));
+                    registerSpellings(List.of(place));
                     if (scanUnlabelled(place) && !inUse) {
                         complete(place, hostName, libraryId);
                     }
@@ -212,9 +213,9 @@ public final class Rebuild {
         }
     }
 
-    private void spell(List<WarmPlace> places) throws IOException {
+    private void registerSpellings(List<WarmPlace> places) throws IOException {
         for (WarmPlace place : places) {
-            place.data.cartridges().barcodes().forEach(library::spell);
+            place.data.cartridges().barcodes().forEach(library::addSpelling);
         }
     }
 
@@ -252,13 +253,13 @@ public final class Rebuild {
         if (unlisted.size() <= UNLISTED_PER_DRIVE * drives) {
             next.addAll(unlisted);
         } else if (next.isEmpty()) {
-            watch.line("no catalog lists " + some(List.copyOf(unlisted))
+            watch.line("no catalog lists " + firstBarcodes(List.copyOf(unlisted))
                     + ", and they were not read: name those with --last that were labelled lately");
         }
         return next;
     }
 
-    private static String some(List<String> barcodes) {
+    private static String firstBarcodes(List<String> barcodes) {
         return String.join(" ", barcodes.stream().limit(MAX_NAMED).toList())
                 + (barcodes.size() > MAX_NAMED ? " and " + (barcodes.size() - MAX_NAMED) + " more" : "");
     }
@@ -355,13 +356,13 @@ public final class Rebuild {
         List<CatalogState> states = catalog.states();
         watch.line(place.storage.location() + " has the store " + place.id() + " with "
                 + Counted.of(known.size(), "cartridge")
-                + (known.isEmpty() ? "" : " " + Assignment.some(known))
+                + (known.isEmpty() ? "" : " " + Assignment.firstBarcodes(known))
                 + (inUse
                         ? "; its catalog is in use, and stays as it is"
                         : " and " + Counted.of(states.size(), "state")
                                 + (states.isEmpty() ? "" : ", the latest of " + time(states.getLast()))));
         if (!unseen.isEmpty()) {
-            watch.line("not seen: " + some(unseen)
+            watch.line("not seen: " + firstBarcodes(unseen)
                     + (scope.last().isEmpty()
                             ? ". Insert them and run 'scoutfs tape rebuild' again"
                                     + (inUse ? "" : ", best before the restore: they may have a newer state")
@@ -371,8 +372,8 @@ public final class Rebuild {
         }
         List<String> needed = place.recent.stream().filter(unseen::contains).toList();
         if (!inUse && !scope.last().isEmpty() && !needed.isEmpty()) {
-            watch.line("these were not read, and may have files that are newer than the catalog: " + some(needed)
-                    + ". Insert them, and repeat this before an agent runs");
+            watch.line("these were not read, and may have files that are newer than the catalog: "
+                    + firstBarcodes(needed) + ". Insert them, and repeat this before an agent runs");
         }
         if (!inUse && !states.isEmpty()) {
             long fsid = ArchiveStore.openControl(place.storage, 0).fsid();
@@ -396,15 +397,15 @@ public final class Rebuild {
     /** Runs a step for each cartridge. A failure with one cartridge is reported, and the others are still read. */
     private void visit(Set<String> barcodes, DriveWork.Step visit) throws IOException {
         DriveWork.forEach(host, drives, barcodes, barcode -> {
-            watch.requireGoingOn();
+            watch.throwIfStopped();
             try {
                 visit.run(barcode);
             } catch (IOException e) {
-                watch.requireGoingOn();
+                watch.throwIfStopped();
                 watch.line("cartridge " + ShownText.of(barcode) + ": " + Reason.of(e));
                 failed.add(barcode);
             }
         });
-        watch.requireGoingOn();
+        watch.throwIfStopped();
     }
 }

@@ -15,7 +15,7 @@ public record Scope(List<String> last, boolean again) {
     private static final String AGAIN = "--all";
 
     /** Returns this scope as the arguments of a job. */
-    public List<String> words() {
+    public List<String> toArguments() {
         return again ? List.of(AGAIN) : last;
     }
 

@@ -85,14 +85,14 @@ final class StateTree {
         List<String> names = List.of(file.path().latin1().split("/", -1));
         if (names.stream()
                 .anyMatch(name -> name.matches("\\.{0,2}") || name.length() > MAX_NAME || name.contains("\0"))) {
-            names = List.of(other("file", file.inode()));
+            names = List.of(substituteName("file", file.inode()));
         }
         StringBuilder path = new StringBuilder();
         Directory at = directory(CatalogLookup.ROOT.ino());
         for (String wanted : names.subList(0, names.size() - 1)) {
             String name = wanted;
             for (int number = 1; at.names.containsKey(name) && !isDirectory(at.names.get(name)); number++) {
-                name = other(wanted, number);
+                name = substituteName(wanted, number);
             }
             if (!at.names.containsKey(name)) {
                 // The directory's former mode is not known, so only the owner of the file gets access.
@@ -104,13 +104,13 @@ final class StateTree {
         }
         String name = names.getLast();
         for (long number = file.inode(); at.names.containsKey(name); number++) {
-            name = other(names.getLast(), number);
+            name = substituteName(names.getLast(), number);
         }
         at.add(name, file.inode(), DirentType.REGULAR);
         return path + name;
     }
 
-    private static String other(String name, long number) {
+    private static String substituteName(String name, long number) {
         String suffix = SUFFIX + Long.toUnsignedString(number);
         return name.substring(0, Math.min(name.length(), MAX_NAME - suffix.length())) + suffix;
     }

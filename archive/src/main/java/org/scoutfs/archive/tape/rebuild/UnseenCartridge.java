@@ -36,7 +36,7 @@ public final class UnseenCartridge {
                     + " take it out of the library");
         }
         if (before == null || !before.label().equals(label)) {
-            before = CartridgeRecord.of(label).atLeast(State.UNSEEN);
+            before = CartridgeRecord.of(label).worsenedTo(State.UNSEEN);
             data.cartridges().put(before);
         }
         new CartridgeScan(turns, data.lastIndexed(before), _ -> {}, progress).run();
@@ -45,7 +45,7 @@ public final class UnseenCartridge {
                         label,
                         read -> read.state() != State.UNSEEN
                                 ? read
-                                : read.in(
+                                : read.withState(
                                         read.errors() > 0
                                                 ? State.SUSPECT
                                                 : closed && read.last().fileNumber() > 0 ? State.FULL : State.OPEN));

@@ -63,9 +63,9 @@ public final class WarmPlace {
         if (directory != null && !Files.exists(directory)) {
             return null;
         }
-        if (storage.info(NewStore.MARK) != null) {
+        if (storage.info(NewStore.HEADER) != null) {
             ArchiveStore store = ArchiveStore.openControl(storage, 0);
-            if (!TapeStores.is(store)) {
+            if (!TapeStores.isTapeStore(store)) {
                 throw new PlaceInUseException(storage.location() + " is an archive store, and not one on tape");
             }
             return of(store);
@@ -88,7 +88,7 @@ public final class WarmPlace {
     }
 
     /** Reserves an empty place for a store. */
-    public static WarmPlace begin(ObjectStorage storage, String id) throws IOException {
+    public static WarmPlace reserve(ObjectStorage storage, String id) throws IOException {
         NewStore.requireEmpty(storage);
         NewStore.prepare(storage);
         storage.put(BEGUN, (id + "\n").getBytes(US_ASCII));
@@ -109,7 +109,7 @@ public final class WarmPlace {
      * unchanged.
      */
     boolean isInUse() throws IOException {
-        return storage.info(NewStore.MARK) != null && !StoreHistory.isRebuilt(storage);
+        return storage.info(NewStore.HEADER) != null && !StoreHistory.isRebuilt(storage);
     }
 
     /**
@@ -117,12 +117,12 @@ public final class WarmPlace {
      */
     void complete(CatalogCopy copy, @Nullable CatalogState latest, String host, String library) throws IOException {
         byte[] header = copy.get(storage, CopyFile.STORE);
-        NewStore.requireTapeMark(header, id, "the copy of the header on the cartridges of " + id());
+        NewStore.requireTapeHeader(header, id, "the copy of the header on the cartridges of " + id());
         TapeSettings then = settings(copy, host, library);
         new TapeSettings(host, library, then.limits(), then.waitSeconds(), then.blockBytes(), Set.of()).write(storage);
         List<CartridgeRecord> cartridges = CartridgeRecord.decodeAll(copy.get(storage, CopyFile.CARTRIDGES));
         for (CartridgeRecord listed : cartridges) {
-            take(listed);
+            mergeListedRecord(listed);
         }
         recent = recent(cartridges, latest);
         if (storage.info(CatalogCopy.FOLDER + copy.directory() + CopyFile.ARCHIVE) != null) {
@@ -135,7 +135,7 @@ public final class WarmPlace {
         List<Integer> begins =
                 copy.begins().stream().filter(begin -> begin < next).toList();
         new StoreHistory(StoreHistory.REBUILT, "none", begins, StorePosition.START).write(storage);
-        storage.put(NewStore.MARK, header);
+        storage.put(NewStore.HEADER, header);
     }
 
     private TapeSettings settings(CatalogCopy copy, String host, String library) throws IOException {
@@ -165,7 +165,7 @@ public final class WarmPlace {
      * Merges in what the lost warm place knew about a cartridge. A cartridge that it had declared lost may now hold the
      * only copies.
      */
-    private void take(CartridgeRecord listed) throws IOException {
+    private void mergeListedRecord(CartridgeRecord listed) throws IOException {
         CartridgeRecord found = data.cartridges().get(listed.barcode());
         if (found == null || found.state() == State.UNSEEN && found.last().fileNumber() == 0) {
             if (!listed.unseen().equals(found)) {
@@ -174,10 +174,10 @@ public final class WarmPlace {
         } else if (found.label().equals(listed.label()) && found.state().compareTo(State.SUSPECT) < 0) {
             if (found.last().fileNumber() < listed.last().fileNumber()) {
                 String why = "it ends before tape file " + listed.last().fileNumber();
-                data.cartridges().put(found.failed(why).atLeast(State.SUSPECT));
+                data.cartridges().put(found.failed(why).worsenedTo(State.SUSPECT));
             } else if (listed.state().compareTo(found.state()) > 0) {
                 boolean bad = !listed.isTrusted();
-                data.cartridges().put(found.atLeast(bad ? State.SUSPECT : State.FULL));
+                data.cartridges().put(found.worsenedTo(bad ? State.SUSPECT : State.FULL));
             }
         }
     }
@@ -191,7 +191,7 @@ public final class WarmPlace {
                 && data.cartridges().get(origin.barcode()) == null
                 && data.locate(origin, 0).isEmpty()) {
             Label label = new Label(id(), origin.barcode(), origin.labelling(), like.blockBytes(), like.labelled());
-            data.cartridges().put(CartridgeRecord.of(label).atLeast(State.UNSEEN));
+            data.cartridges().put(CartridgeRecord.of(label).worsenedTo(State.UNSEEN));
         }
     }
 }

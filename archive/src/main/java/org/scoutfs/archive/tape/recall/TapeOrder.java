@@ -154,7 +154,7 @@ public final class TapeOrder implements RecallLane {
         }
         List<Spot> spots = new ArrayList<>();
         for (Copy copy : file.copies()) {
-            Address origin = TapeObject.origin(copy.place());
+            Address origin = TapeObject.origin(copy.location());
             if (origin != null && loadable.test(copy.store())) {
                 List<Address> addresses =
                         next != null && next.store() == copy.store().id()
@@ -166,7 +166,7 @@ public final class TapeOrder implements RecallLane {
         Entry entry = new Entry(file, spots, clock.nanoTime());
         if (file.copies().stream()
                 .map(Copy::store)
-                .filter(TapeStores::is)
+                .filter(TapeStores::isTapeStore)
                 .limit(1)
                 .anyMatch(loadable.negate())) {
             entry.notBeforeNanos += OTHER_LIBRARY_NANOS;
@@ -175,7 +175,8 @@ public final class TapeOrder implements RecallLane {
     }
 
     static boolean isOnlyOnTape(OfflineFile file) {
-        return !file.copies().isEmpty() && file.copies().stream().allMatch(copy -> TapeStores.is(copy.store()));
+        return !file.copies().isEmpty()
+                && file.copies().stream().allMatch(copy -> TapeStores.isTapeStore(copy.store()));
     }
 
     private synchronized boolean put(Entry entry, boolean program) {
@@ -281,7 +282,7 @@ public final class TapeOrder implements RecallLane {
     }
 
     /** Takes the files that were requested from a cartridge since its visit began. */
-    synchronized List<Stop> more(Tape tape, Map<Tape, Reach> reach, Room room) {
+    synchronized List<Stop> takeNewFiles(Tape tape, Map<Tape, Reach> reach, Room room) {
         return take(waiting(reach, room, new ArrayList<>()).getOrDefault(tape, List.of()));
     }
 

@@ -102,7 +102,7 @@ public final class TapeRecalls {
         staging.onlineReads().poll();
         if (staging.clock().nanoTime() - reviewedNanos >= REVIEW_NANOS) {
             reviewedNanos = staging.clock().nanoTime();
-            review();
+            dropStuckFiles();
         }
         if (order.size() == 0) {
             report(List.of());
@@ -243,7 +243,7 @@ public final class TapeRecalls {
         }
         reported.stream()
                 .filter(ino -> !now.contains(ino))
-                .forEach(ino -> staging.log().troubles().over(ArchiveTrouble.TAPE, ino));
+                .forEach(ino -> staging.log().troubles().clear(ArchiveTrouble.TAPE, ino));
         reported.retainAll(now);
     }
 
@@ -251,7 +251,7 @@ public final class TapeRecalls {
      * Removes files that cannot be read for now from the order. They come back from the volume's queue if they are
      * still requested. Meanwhile they may have been removed or repacked, or another store may be reachable again.
      */
-    private void review() throws FsException, IOException {
+    private void dropStuckFiles() throws FsException, IOException {
         VolumeIndexes indexes = staging.indexes();
         if (indexes == null || order.size() == 0) {
             return;
@@ -263,7 +263,7 @@ public final class TapeRecalls {
                 .map(Spot::store)
                 .distinct()
                 .filter(writable.negate())
-                .forEach(store -> store.layout().forget());
+                .forEach(store -> store.layout().dropCaches());
         Set<Long> requested = requested(indexes, stuck);
         for (Entry entry : stuck) {
             if (!requested.contains(entry.file.ino())
@@ -280,7 +280,7 @@ public final class TapeRecalls {
     }
 
     private static boolean hasMoved(Entry entry, Spot spot) throws IOException {
-        CopyLocation location = entry.file.placeIn(spot.store());
+        CopyLocation location = entry.file.locationIn(spot.store());
         Address origin = location == null ? null : TapeObject.origin(location);
         TapeData data = TapeStores.data(spot.store());
         return origin == null

@@ -65,7 +65,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
     private final TapeRecalls recalls;
     private final TapeOrder order;
     private final Tape tape;
-    private final boolean marks;
+    private final boolean notesDamage;
     private final Staging staging;
     private final Recaller stage;
     private final Deque<Stop> stops;
@@ -84,7 +84,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         this.recalls = recalls;
         this.order = recalls.order;
         this.tape = tape;
-        this.marks = marks;
+        this.notesDamage = marks;
         this.staging = new Staging(recalls.staging, this);
         this.stage = new Recaller(staging);
         this.stops = new ArrayDeque<>(stops);
@@ -110,7 +110,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
             try (Mount mount = recalls.libraries
                     .of(tape.store())
                     .mount(tape.barcode(), staging.context().stop())) {
-                reader = new CartridgeReader(TapeStores.data(tape.store()), mount, record.label(), marks);
+                reader = new CartridgeReader(TapeStores.data(tape.store()), mount, record.label(), notesDamage);
                 mounted = mount;
                 beganNanos = staging.clock().nanoTime();
                 checkedNanos = beganNanos;
@@ -155,7 +155,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
 
     private void addNewcomers() throws IOException, FsException {
         List<Stop> all = new ArrayList<>(stops);
-        all.addAll(order.more(tape, recalls.reach(), staging.room()));
+        all.addAll(order.takeNewFiles(tape, recalls.reach(), staging.room()));
         all.sort(Comparator.comparing(stop -> stop.spot().address()));
         stops.clear();
         stops.addAll(all);
@@ -188,7 +188,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         Map<Long, SmallObjects.Contents> read = new HashMap<>();
         for (Stop stop : run) {
             OfflineFile file = stop.entry().file;
-            CopyLocation location = file.placeIn(tape.store());
+            CopyLocation location = file.locationIn(tape.store());
             if (!file.simple() || location == null || !requested.contains(file.ino())) {
                 continue;
             }
@@ -215,9 +215,9 @@ final class TapeVisit implements TapeReader, CopyAccess {
     private boolean stage(Stop stop, Mount mount) throws IOException, FsException {
         Entry entry = stop.entry();
         current = entry;
-        Piece piece = stage.whole(entry.file);
-        RecallResult result = stage.slice(piece);
-        for (; result == null; result = stage.slice(piece)) {
+        Piece piece = stage.wholeFilePiece(entry.file);
+        RecallResult result = stage.stageSlice(piece);
+        for (; result == null; result = stage.stageSlice(piece)) {
             if (givesWay(mount)) {
                 return false;
             }
@@ -234,7 +234,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
                 failures.put(entry.file.ino(), failed.mark());
                 ended.add(entry);
             }
-            case RecallResult.Unloaded(UnloadedException next) -> goOn(stop, (OnTapeException) next);
+            case RecallResult.Unloaded(UnloadedException next) -> continueElsewhere(stop, (OnTapeException) next);
             case RecallResult.Cold _, RecallResult.InLane _ -> order.putBack(entry, RETRY_NANOS);
             case RecallResult.Later later
             when later.lacksRoom() && staging.context().pressure().expectsRoom() -> order.putBack(entry, ROOM_NANOS);
@@ -254,7 +254,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         return true;
     }
 
-    private void goOn(Stop stop, OnTapeException next) {
+    private void continueElsewhere(Stop stop, OnTapeException next) {
         for (ArchiveStore store : staging.stores().all()) {
             if (store.id() == next.store() && recalls.libraries.has(store)) {
                 order.move(stop, new Spot(store, next.address()));
@@ -307,9 +307,9 @@ final class TapeVisit implements TapeReader, CopyAccess {
     @Override
     public StoredObject open(Copy copy) throws IOException {
         // Other tape stores are read through this visit too, because it knows which of their parts were damaged.
-        return TapeStores.is(copy.store())
-                ? TapeStores.open(copy.store(), copy.place(), this)
-                : copy.store().open(copy.place());
+        return TapeStores.isTapeStore(copy.store())
+                ? TapeStores.open(copy.store(), copy.location(), this)
+                : copy.store().open(copy.location());
     }
 
     /**

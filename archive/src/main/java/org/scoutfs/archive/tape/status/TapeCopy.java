@@ -27,7 +27,7 @@ public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeco
                 origin == null ? List.of() : TapeStores.data(store).pieces(origin);
         Address unread = origin == null || !pieces.isEmpty()
                 ? null
-                : TapeStores.data(store).unreadArchive(origin);
+                : TapeStores.data(store).nextUnreadTarFile(origin);
         if (unread != null) {
             return new TapeCopy(List.of(unread.barcode()), false, 0);
         }
@@ -37,7 +37,7 @@ public record TapeCopy(List<String> barcodes, boolean suspect, long verifiedSeco
         for (TapePiece piece : pieces) {
             CartridgeRecord cartridge =
                     Objects.requireNonNull(TapeStores.data(store).cartridgeOf(piece.address()));
-            TarFile tarFile = TapeStores.data(store).archive(piece.address());
+            TarFile tarFile = TapeStores.data(store).tarFile(piece.address());
             boolean read = tarFile != null && tarFile.written().seconds() <= cartridge.verifiedSeconds();
             barcodes.add(cartridge.barcode());
             suspect |= !cartridge.isTrusted();

@@ -30,7 +30,7 @@ public record TapeProgress(@Nullable LibraryReport library, long seconds, String
                 ? UNKNOWN
                 : new TapeProgress(
                         LibraryReport.of(report),
-                        ArchiveProgress.seconds(report),
+                        ArchiveProgress.reportTime(report),
                         report.getOrDefault(ArchiveTrouble.STORE.line(), ""));
     }
 }

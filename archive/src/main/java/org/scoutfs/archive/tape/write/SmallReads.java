@@ -51,7 +51,7 @@ final class SmallReads implements AutoCloseable {
             try {
                 for (; begun < inos.size() && ahead.size() < GROUPS_AHEAD; begun += TOGETHER) {
                     List<Long> some = inos.subList(begun, Math.min(inos.size(), begun + TOGETHER));
-                    ahead.add(threads.submit(() -> volume.small(some, recordName)));
+                    ahead.add(threads.submit(() -> volume.readSmall(some, recordName)));
                 }
                 Tasks.await(ahead.remove()).forEach(file -> read.put(file.ino(), file));
             } catch (RejectedExecutionException e) {

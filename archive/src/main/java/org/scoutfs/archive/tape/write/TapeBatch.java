@@ -113,7 +113,7 @@ final class TapeBatch implements AutoCloseable {
     void writeRound(CartridgeWriter writer, int drives) throws FsException, IOException {
         List<Item> items = queue.take(ROUND_FILES, drives);
         items.forEach(item -> taken.put(item.ino(), item));
-        List<Named> round = named(items);
+        List<Named> round = sortByPath(items);
         List<Long> small = round.stream()
                 .filter(Named::isSmall)
                 .map(file -> file.item.ino())
@@ -134,7 +134,7 @@ final class TapeBatch implements AutoCloseable {
         }
     }
 
-    private List<Named> named(List<Item> items) throws FsException {
+    private List<Named> sortByPath(List<Item> items) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         FilePaths paths = new FilePaths();
         Map<Long, FileFacts> facts = new HashMap<>();
@@ -270,12 +270,12 @@ final class TapeBatch implements AutoCloseable {
                 continue;
             }
             Pieces pieces = member.piece() == 0
-                    ? new Pieces(Address.of(label, tarFile.place(), member.offset()), new ArrayList<>())
+                    ? new Pieces(Address.of(label, tarFile.location(), member.offset()), new ArrayList<>())
                     : Objects.requireNonNull(begun.get(ino), "pieces are confirmed in order");
             pieces.members.add(member);
             if (member.isLastPiece()) {
                 Copier.Copied copy = new Copier.Copied(
-                        new TapeObject(pieces.members).place(pieces.origin),
+                        new TapeObject(pieces.members).location(pieces.origin),
                         Objects.requireNonNullElse(member.sha256(), ""));
                 end(new Done(ino, Result.written(ino, state, copy)));
             } else {

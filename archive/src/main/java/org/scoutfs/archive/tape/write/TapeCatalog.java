@@ -72,7 +72,7 @@ public final class TapeCatalog implements StateListener {
         void beforeFile(CartridgeWriter writer, BooleanSupplier stop) throws IOException;
     }
 
-    /** @param once whether new states are written only after {@link #hurry} was called */
+    /** @param once whether new states are written only after {@link #makeUrgent} was called */
     TapeCatalog(ArchiveStore store, TapeSettings settings, boolean once, Host host, AgentLog log) {
         this.store = store;
         this.copies = new CatalogOnTape(store, host);
@@ -99,7 +99,7 @@ public final class TapeCatalog implements StateListener {
     }
 
     /** Makes every new state due at once from now on. Any thread may call it. */
-    public void hurry() {
+    public void makeUrgent() {
         urgent = true;
     }
 
@@ -132,7 +132,7 @@ public final class TapeCatalog implements StateListener {
     boolean isDue(boolean writing) throws IOException {
         long recorded = recordsOfLatest;
         CatalogState state = latest;
-        if (state == null || isPutOff()) {
+        if (state == null || isRetryDelayed()) {
             return false;
         }
         if (!known || clock.nanoTime() - checkedNanos >= CHECK_NANOS) {
@@ -153,7 +153,7 @@ public final class TapeCatalog implements StateListener {
         return copy.isOf(state) || state.equals(served);
     }
 
-    private boolean isPutOff() {
+    private boolean isRetryDelayed() {
         return unreadable != null && clock.nanoTime() - failedNanos < RETRY_NANOS;
     }
 
@@ -195,7 +195,7 @@ public final class TapeCatalog implements StateListener {
 
     /** Returns whether a new state can be expected soon after a batch. */
     boolean followsBatches() {
-        return !once && !urgent && latest != null && !isPutOff();
+        return !once && !urgent && latest != null && !isRetryDelayed();
     }
 
     boolean isUrgent() {
@@ -207,7 +207,7 @@ public final class TapeCatalog implements StateListener {
      * file.
      */
     void writeIfNeeded(CartridgeWriter writer, BooleanSupplier stop) throws IOException {
-        if (latest == null || isPutOff()) {
+        if (latest == null || isRetryDelayed()) {
             return;
         }
         Label label = writer.cartridge();
@@ -229,7 +229,7 @@ public final class TapeCatalog implements StateListener {
             recordsOfLast = recorded;
             writtenNanos = clock.nanoTime();
             unreadable = null;
-            log.troubles().storeWorks(store.id(), TASK);
+            log.troubles().clearStoreFailure(store.id(), TASK);
         } catch (CatalogOnTape.SourceException e) {
             if (stop.getAsBoolean()) {
                 return;
@@ -238,7 +238,7 @@ public final class TapeCatalog implements StateListener {
                 log.problem(
                         "the tapes of " + store.location() + " lack the latest state, will try again: " + Reason.of(e));
             }
-            log.troubles().storeFails(store.id(), TASK, "its tapes lack the latest state: " + Reason.of(e));
+            log.troubles().reportStoreFailure(store.id(), TASK, "its tapes lack the latest state: " + Reason.of(e));
             failedNanos = clock.nanoTime();
             unreadable = e;
         }

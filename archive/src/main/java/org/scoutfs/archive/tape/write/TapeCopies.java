@@ -35,8 +35,8 @@ import org.scoutfs.host.Host;
 
 /**
  * The writer of a tape store. The archiver queues files and collects the results. A separate thread calls
- * {@link #turn}, which lasts as long as there is something to write, so hours of writing delay neither other stores nor
- * the catalog. A large backlog gets additional writers.
+ * {@link #writeIfDue}, which lasts as long as there is something to write, so hours of writing delay neither other
+ * stores nor the catalog. A large backlog gets additional writers.
  */
 public final class TapeCopies implements StoreWriter {
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -73,7 +73,7 @@ public final class TapeCopies implements StoreWriter {
     private final AgentLog log;
     private final Map<Long, TapeBatch.Pieces> begun = new ConcurrentHashMap<>();
     private final BooleanSupplier recallsWait;
-    private final AtomicLong confirmedArchives = new AtomicLong();
+    private final AtomicLong confirmedTarFiles = new AtomicLong();
     private final AtomicInteger furtherWriters = new AtomicInteger();
 
     private volatile boolean flushing;
@@ -242,16 +242,16 @@ public final class TapeCopies implements StoreWriter {
      *
      * @param stop when it returns true, what was written is confirmed and the call returns
      */
-    public void turn(BooleanSupplier stop) {
-        turn(queue.isDue(flushing), stop);
+    public void writeIfDue(BooleanSupplier stop) {
+        writeIfDue(queue.isDue(flushing), stop);
     }
 
-    /** Writes the catalog like {@link #turn} if it is due, but leaves the files in their queue. */
-    public void turnOfCatalog(BooleanSupplier stop) {
-        turn(false, stop);
+    /** Writes the catalog like {@link #writeIfDue} if it is due, but leaves the files in their queue. */
+    public void writeCatalogIfDue(BooleanSupplier stop) {
+        writeIfDue(false, stop);
     }
 
-    private void turn(boolean filesAreDue, BooleanSupplier stop) {
+    private void writeIfDue(boolean filesAreDue, BooleanSupplier stop) {
         if (host.clock().nanoTime() - notBeforeNanos < 0 || stop.getAsBoolean()) {
             return;
         }
@@ -296,12 +296,12 @@ public final class TapeCopies implements StoreWriter {
                 CartridgeWriter writer = writer(batch, stop)) {
             boolean more = withFiles;
             while (more) {
-                long before = confirmedArchives.get();
+                long before = confirmedTarFiles.get();
                 do {
                     batch.writeRound(writer, drives());
                 } while (queue.hasMore(flushing) && !stop.getAsBoolean());
                 writer.confirm();
-                more = confirmedArchives.get() > before && awaitState(writer, stop);
+                more = confirmedTarFiles.get() > before && awaitState(writer, stop);
             }
             if (!withFiles) {
                 catalog.write(writer, stop);
@@ -321,7 +321,7 @@ public final class TapeCopies implements StoreWriter {
                 && host.clock().nanoTime() - start < STATE_NANOS
                 && !stop.getAsBoolean()
                 && !recallsWait.getAsBoolean()
-                && !writer.isWanted()) {
+                && !writer.isCartridgeWanted()) {
             if (queue.isDue(flushing)) {
                 return true;
             }
@@ -344,7 +344,7 @@ public final class TapeCopies implements StoreWriter {
         try (TapeBatch batch = batch(catalog.ofFurtherWriter(), stop);
                 CartridgeWriter writer = writer(batch, stop).withOwnCartridges()) {
 
-            while (queue.hasBatch() && !stop.getAsBoolean() && !writer.isInTheWay()) {
+            while (queue.hasBatch() && !stop.getAsBoolean() && !writer.isDriveWanted()) {
                 batch.writeRound(writer, drives());
             }
             writer.confirm();
@@ -364,8 +364,8 @@ public final class TapeCopies implements StoreWriter {
     private CartridgeWriter writer(TapeBatch batch, BooleanSupplier stop) {
         return new CartridgeWriter(store, libraries, host, stop, (label, tarFile) -> {
             batch.confirmed(label, tarFile);
-            confirmedArchives.incrementAndGet();
-            if (tarFile.place().fileNumber() == 1) {
+            confirmedTarFiles.incrementAndGet();
+            if (tarFile.location().fileNumber() == 1) {
                 log.info(store.location() + " has begun writing to the cartridge " + label.barcode());
             }
             recovered();
@@ -375,7 +375,7 @@ public final class TapeCopies implements StoreWriter {
     private void recovered() {
         failures = 0;
         failure = null;
-        log.troubles().storeWorks(store.id(), TASK);
+        log.troubles().clearStoreFailure(store.id(), TASK);
     }
 
     private void failed(IOException why, BooleanSupplier stop) {
@@ -391,7 +391,7 @@ public final class TapeCopies implements StoreWriter {
         if (last == null || !Reason.of(last).equals(Reason.of(why))) {
             log.problem("cannot write to the tapes of " + store.location() + ", will try again: " + Reason.of(why));
         }
-        log.troubles().storeFails(store.id(), TASK, Reason.of(why));
+        log.troubles().reportStoreFailure(store.id(), TASK, Reason.of(why));
         failure = why;
         failures = before + 1;
     }

@@ -35,7 +35,7 @@ class ColdObjectsTest extends S3Fixture {
             assertThatThrownBy(() -> read(storage, name, 10)).isInstanceOf(ColdObjectException.class);
             assertThatThrownBy(() -> storage.get(name)).isInstanceOf(ColdObjectException.class);
             assertThat(cold.wishes()).isZero();
-            assertThat(storage.awaited()).isEmpty();
+            assertThat(storage.pendingRestores()).isEmpty();
         }
     }
 
@@ -102,7 +102,7 @@ class ColdObjectsTest extends S3Fixture {
             new ColdClass(faulty, "GLACIER");
             assertThatThrownBy(() -> storage.orderRestore("packs/1")).isInstanceOf(ObjectException.class);
             assertThatThrownBy(() -> storage.orderRestore("packs/1")).isNotInstanceOf(ObjectException.class);
-            assertThat(storage.awaited()).isEmpty();
+            assertThat(storage.pendingRestores()).isEmpty();
         }
     }
 
@@ -126,11 +126,13 @@ class ColdObjectsTest extends S3Fixture {
             clock.pass(24 * 3600);
             assertThat(refused(storage, "packs/1").sinceSeconds()).isEqualTo(now);
             assertThat(cold.wishes()).isEqualTo(1);
-            assertThat(storage.awaited()).extracting(ColdObjectException::name).containsExactly("packs/1");
+            assertThat(storage.pendingRestores())
+                    .extracting(ColdObjectException::name)
+                    .containsExactly("packs/1");
 
             cold.arrive();
             assertThat(read(storage, "packs/1", CONTENTS.length)).isEqualTo(CONTENTS);
-            assertThat(storage.awaited()).isEmpty();
+            assertThat(storage.pendingRestores()).isEmpty();
         }
     }
 
@@ -143,7 +145,7 @@ class ColdObjectsTest extends S3Fixture {
             assertThat(refused(one, "packs/1").aboutSeconds())
                     .isEqualTo(clock.wallTime().seconds() + TimeUnit.HOURS.toSeconds(12));
             assertThat(refused(other, "packs/1").sinceSeconds()).isZero();
-            assertThat(other.awaited()).hasSize(1);
+            assertThat(other.pendingRestores()).hasSize(1);
             assertThat(cold.wishes()).isEqualTo(1);
         }
     }
@@ -158,7 +160,7 @@ class ColdObjectsTest extends S3Fixture {
             for (int i = 0; i < 20; i++) {
                 assertThat(refused(storage, "packs/" + i)).isNotNull();
             }
-            assertThat(storage.awaited()).hasSize(20);
+            assertThat(storage.pendingRestores()).hasSize(20);
             assertThat(cold.wishes()).isEqualTo(20);
         }
     }

@@ -40,7 +40,8 @@ class OtherHostsTest {
     }
 
     private S3Environment environment(Map<String, String> variables) {
-        return new S3Environment(variables::get, dir, new Role(), Duration.ofSeconds(1)).orAgents(dir, "/mnt/a");
+        return new S3Environment(variables::get, dir, new Role(), Duration.ofSeconds(1))
+                .withAgentVariables(dir, "/mnt/a");
     }
 
     private static S3Options options(String... words) {

@@ -160,7 +160,7 @@ class S3ErrorsTest extends S3Fixture {
     @Test
     void aServerThatDoesNotRun() {
         S3Failure failure = S3Failure.of(new IOException("library", new ConnectException("Connection refused")));
-        assertThat(failure.passes()).isTrue();
+        assertThat(failure.isRetryable()).isTrue();
         assertThat(new S3Reasons("b", "http://s3:80", clock).of(failure))
                 .isEqualTo(
                         "the connection to http://s3:80 fails (Connection refused): check the network and the server");
@@ -170,7 +170,7 @@ class S3ErrorsTest extends S3Fixture {
     @Test
     void aHostThatNobodyKnows() {
         S3Failure failure = S3Failure.of(new IOException("library", new UnknownHostException("s3.example.org")));
-        assertThat(failure.passes()).isFalse();
+        assertThat(failure.isRetryable()).isFalse();
         assertThat(new S3Reasons("b", "https://s3.example.org", clock).of(failure))
                 .startsWith("no host of the name 's3.example.org' is known: check the endpoint");
     }

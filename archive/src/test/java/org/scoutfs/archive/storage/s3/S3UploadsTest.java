@@ -335,7 +335,8 @@ class S3UploadsTest extends S3Fixture {
                 request ->
                         HttpMessage.answer(200, "<VersioningConfiguration>" + answer + "</VersioningConfiguration>"));
         try (ObjectStorage storage = client.open(store)) {
-            assertThat(storage.keepsDeleted().contains("lifecycle rule")).isEqualTo(keeps);
+            assertThat(storage.whyDeleteFreesNothing().contains("lifecycle rule"))
+                    .isEqualTo(keeps);
         }
     }
 
@@ -346,7 +347,8 @@ class S3UploadsTest extends S3Fixture {
         faulty.answer(1, "HEAD", "/store", request -> faulty.forward(request).with("x-amz-version-id: " + id));
         try (ObjectStorage storage = client.open(store)) {
             storage.put("store", text("mark"));
-            assertThat(storage.keepsDeleted().contains("lifecycle rule")).isEqualTo(keeps);
+            assertThat(storage.whyDeleteFreesNothing().contains("lifecycle rule"))
+                    .isEqualTo(keeps);
         }
     }
 

@@ -20,7 +20,7 @@ class JobsTest {
         bench.kinds.put("long", job -> {
             job.print("run " + begun.incrementAndGet());
             while (!finish.get()) {
-                job.requireGoingOn();
+                job.throwIfStopped();
                 bench.pause(5);
             }
         });

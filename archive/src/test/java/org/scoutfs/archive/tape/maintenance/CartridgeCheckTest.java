@@ -70,7 +70,7 @@ class CartridgeCheckTest {
                     .contains("indexes made anew")
                     .endsWith("sound\nok");
 
-            assertThat(site.library.drive(0).hasFaultToCome()).isFalse();
+            assertThat(site.library.drive(0).hasPendingFault()).isFalse();
             assertThat(jobs.record("A0").last()).isEqualTo(before.last());
             assertThat(jobs.record("A0").bytes()).isEqualTo(before.bytes());
             assertThat(jobs.job("verify", "--older-than", "3600")).contains("no cartridge is due");
@@ -153,7 +153,7 @@ class CartridgeCheckTest {
 
     private TapeCopy copyOf(long ino) throws Exception {
         return TapeCopy.of(
-                jobs.store(), ArchiveRecord.of(site.facts(ino), jobs.store()).place());
+                jobs.store(), ArchiveRecord.of(site.facts(ino), jobs.store()).location());
     }
 
     private String unverified() throws IOException {
@@ -167,8 +167,9 @@ class CartridgeCheckTest {
             ArchiveStore disk = site.stores().getLast();
             for (long ino : List.of(small, large)) {
                 disk.storage()
-                        .delete(List.of(
-                                ArchiveRecord.of(site.facts(ino), disk).place().object()));
+                        .delete(List.of(ArchiveRecord.of(site.facts(ino), disk)
+                                .location()
+                                .object()));
             }
 
             assertThat(verify(1, true).damaged()).isEqualTo(2);

@@ -164,7 +164,7 @@ final class RepackSite {
     /** Two days after all was written; only the latest state is kept. */
     Prune.Result prune(boolean dryRun) throws Exception {
         long then = site.host.clock().wallTime().seconds() - TimeUnit.DAYS.toSeconds(2);
-        for (String index : names(TapeData.ARCHIVES)) {
+        for (String index : names(TapeData.INDEX_PREFIX)) {
             Files.setLastModifiedTime(site.places.getFirst().resolve(index), FileTime.from(then, TimeUnit.SECONDS));
         }
         site.pause(5);

@@ -184,9 +184,9 @@ class TapeAccidentsTest {
                 CatalogInode inode = inode(latest, file.getKey());
                 ArchiveRecord record = ArchiveRecord.of(file.getValue(), inode, jobs.store());
                 assertThat(record.covers(inode.item())).isTrue();
-                assertThat(record.place())
+                assertThat(record.location())
                         .isEqualTo(ArchiveRecord.of(site.facts(file.getValue()), jobs.store())
-                                .place());
+                                .location());
             }
             assertThat(inode(latest, "gone")).isNull();
         });

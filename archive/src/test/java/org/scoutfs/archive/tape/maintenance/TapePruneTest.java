@@ -64,7 +64,7 @@ class TapePruneTest {
             long reads = site.library.drive(0).count(SimulatedDrive.READ);
 
             assertThat(jobs.prune(true).bytes()).isEqualTo(4 * MIB + 7);
-            assertThat(TapeStores.deadCopies(jobs.store()).of(removed.archive()))
+            assertThat(TapeStores.deadCopies(jobs.store()).of(removed.tarFileName()))
                     .isEmpty();
             assertThat(jobs.prune(false).summary(false)).isEqualTo("removed 1 objects, 4194311 bytes; kept 1");
             assertThat(jobs.prune(false).objects()).isZero();
@@ -104,7 +104,7 @@ class TapePruneTest {
             long large = site.create("b", 4 * MIB + 7);
             site.archive();
             Address before = site.origin(large, 0);
-            jobs.store().storage().delete(List.of("tape/pieces/" + before.archive()));
+            jobs.store().storage().delete(List.of("tape/pieces/" + before.tarFileName()));
             beginHistory();
 
             assertThat(site.origin(large, 0)).isNotEqualTo(before);
@@ -135,12 +135,14 @@ class TapePruneTest {
             jobs.store().storage().delete(jobs.names("catalog/"));
 
             jobs.prune(false);
-            assertThat(TapeStores.deadCopies(jobs.store()).of(first.archive())).doesNotContain(first.offset());
+            assertThat(TapeStores.deadCopies(jobs.store()).of(first.tarFileName()))
+                    .doesNotContain(first.offset());
 
             site.write(kept, 0, 10);
             site.archive();
             jobs.prune(false);
-            assertThat(TapeStores.deadCopies(jobs.store()).of(first.archive())).contains(first.offset());
+            assertThat(TapeStores.deadCopies(jobs.store()).of(first.tarFileName()))
+                    .contains(first.offset());
         });
     }
 }

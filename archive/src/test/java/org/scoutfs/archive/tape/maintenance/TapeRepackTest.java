@@ -108,7 +108,7 @@ class TapeRepackTest {
             assertThat(jobs.job("repack", "A0")).endsWith("it is free\nok");
 
             site.places.set(0, directory.resolve("new"));
-            WarmPlace place = WarmPlace.begin(new DirectoryStorage(site.places.getFirst(), 1), id);
+            WarmPlace place = WarmPlace.reserve(new DirectoryStorage(site.places.getFirst(), 1), id);
             Rebuild.Watch silent = new Rebuild.Watch() {
                 @Override
                 public void line(String text) {}
@@ -359,14 +359,14 @@ class TapeRepackTest {
         }
         jobs.before = (method, _) -> {
             boolean changes = method.equals("put") || method.equals("delete");
-            if (drive == null ? left[0] < 0 || changes && left[0]-- == 0 : !drive.hasFaultToCome()) {
+            if (drive == null ? left[0] < 0 || changes && left[0]-- == 0 : !drive.hasPendingFault()) {
                 throw new Killed();
             }
         };
         boolean killed;
         try {
             jobs.job("repack", source);
-            killed = drive != null && !drive.hasFaultToCome();
+            killed = drive != null && !drive.hasPendingFault();
         } catch (Killed e) {
             killed = true;
         }

@@ -6,13 +6,13 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /** A cache that keeps the most recently used values. Thread-safe. */
-final class Recent<K, V> {
+final class RecentCache<K, V> {
     private final int limit;
 
     @GuardedBy("this")
     private final SequencedMap<K, V> values = new LinkedHashMap<>(16, 0.75f, true);
 
-    Recent(int limit) {
+    RecentCache(int limit) {
         this.limit = limit;
     }
 

@@ -16,7 +16,7 @@ import org.scoutfs.libc.OpenFlags;
  * Checks whether a file is locked without locking it, because even a brief lock would keep other processes out. Only
  * write locks count, since anyone who may read the file can take a read lock.
  */
-public final class LockQuestion {
+public final class LockProbe {
     private static final CFunction OPEN = CFunction.ofInt("open");
     private static final CFunction FCNTL = CFunction.ofInt("fcntl");
     private static final CFunction CLOSE = CFunction.ofInt("close");
@@ -25,7 +25,7 @@ public final class LockQuestion {
     private static final short F_RDLCK = 0;
     private static final short F_UNLCK = 2;
 
-    private LockQuestion() {}
+    private LockProbe() {}
 
     /** Whether any process has a write lock on the file. Returns false if the file does not exist. */
     public static boolean isLocked(Path file) throws IOException {

@@ -2,7 +2,7 @@
 # Compares a scoutfs volume on two loop devices with ext4 on a third, all over the same disk, all with default options.
 # Needs root, mkfs.ext4 and losetup. Arguments go to the workload; see --help. For example
 #
-#   bench/calls.sh --files 100000 --size-mib 2048 --rounds 5
+#   bench/run calls --files 100000 --size-mib 2048 --rounds 5
 #
 #   BENCH_NICE       niceness of workload and daemon, such as -20 on a machine that others use too; default as the caller's
 #   HALT_POLL_NS     how long an idle processor of a virtual machine polls before it halts, while this runs (Linux has 200000 by

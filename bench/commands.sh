@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares how long short commands take with two packages. Each is installed, and they take turns on one mounted volume. Needs root.
 #
-#   bench/commands.sh BEFORE.tar.xz AFTER.tar.xz [ROUNDS]      default: 15 rounds
+#   bench/run commands BEFORE.tar.xz AFTER.tar.xz [ROUNDS]      default: 15 rounds
 #
 # Prints medians in seconds. On a busy machine only the processor time means something.
 set -euo pipefail

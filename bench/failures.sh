@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Breaks networks, devices and power of four hosts, and prints how long the healthy hosts stall. Needs root, FUSE, loop devices, ip, nft and python3.
 #
-#   bench/failures.sh [--timeouts default|short|test] [CASE...]     --help lists the cases
+#   bench/run failures [--timeouts default|short|test] [CASE...]     --help lists the cases
 #
 # The hosts are namespaces of this machine: see failures/cluster.py. Several runs may go on side by side. BENCH_DIR and SCOUTFS are explained in private.sh.
 set -euo pipefail

@@ -2,7 +2,7 @@
 # Stores files in a distant MinIO server, releases them and gets them back, beside 'rclone copy' of the same files with its defaults. It prints the
 # time of each step, and the processor time of all processes. Needs root, FUSE, minio and rclone.
 #
-#   bench/far.sh [FILES [MIB]]      default: 200 files of 2 MiB
+#   bench/run far [FILES [MIB]]      default: 200 files of 2 MiB
 #
 #   BENCH_ROUND_TRIP_MS   default 30
 #   BENCH_MEGABYTES       the limit of each connection for a second, default 20

@@ -3,7 +3,7 @@
 # devices and with default options, and prints the rate of each step and that of the last one over that of the first. Two threads work, in
 # directories of 1,000 files. Needs root, losetup and cc.
 #
-#   bench/files.sh [FILES [STEP]]     default 10000000 in steps of 1000000; 1 GiB of disk and of memory for each million
+#   bench/run files [FILES [STEP]]     default 10000000 in steps of 1000000; 1 GiB of disk and of memory for each million
 #
 # `scoutfs check` looks at a whole volume at rest, so it runs twice: after the first step and after the last. The volume is mounted anew after
 # each. A daemon's first step includes the warming up of its JVM, so the last step is also compared with the median.

@@ -2,7 +2,7 @@
 # Three hosts bring many times the data device into a volume at once, with rsync, 'tar -x' and cp, and then read it back and compare it. The
 # script prints that inflow beside the rate of a peer, and their ratio, of which 0.7 is wanted. It fails at any error or difference. Needs root.
 #
-#   bench/inflow.sh [KIB...]      the size of the files, one run for each; default: 16384 64
+#   bench/run inflow [KIB...]      the size of the files, one run for each; default: 16384 64
 #
 #   BENCH_DEVICE_MIB   size of the data device, default 128
 #   BENCH_TIMES        so many times the device goes in, default 20. The scratch space is three times that

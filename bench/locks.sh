@@ -3,7 +3,7 @@
 # turns in short rounds. Prints medians, and how many notices about locks the second mount has sent to its leader. Needs root, losetup,
 # cc and the library of SQLite.
 #
-#   bench/locks.sh [SECONDS [OPTIONS]]     for each of eight operations, default 10; more mount options for both
+#   bench/run locks [SECONDS [OPTIONS]]     for each of eight operations, default 10; more mount options for both
 #
 # BENCH_DIR, LOOP_DIRECT_IO and SCOUTFS are explained in private.sh.
 set -euo pipefail

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures simulated clusters of many mounts (docs/dev/many-hosts.md). Needs neither root nor FUSE.
 #
-#   bench/many-hosts.sh [MOUNTS...]   one column for each size of cluster; default 1 3 10 100 250
+#   bench/run many-hosts [MOUNTS...]   one column for each size of cluster; default 1 3 10 100 250
 #
 #   BENCH_CLASSPATH   classes and test classes of core, default: what `mvn -pl core test-compile` has left
 set -euo pipefail

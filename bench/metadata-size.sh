@@ -3,7 +3,7 @@
 # released, then with an extended attribute of its own.
 # Needs root and FUSE.
 #
-#   bench/metadata-size.sh [FILES]      default 200000, in directories of 1000
+#   bench/run metadata-size [FILES]      default 200000, in directories of 1000
 #
 #   BENCH_DIR    where the volume lies, default: a new directory below TMPDIR or /tmp; 10 KiB for each file
 #   SCOUTFS      the command, default: ./scoutfs of this source tree

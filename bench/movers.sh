@@ -2,7 +2,7 @@
 # Agents on several hosts archive, release and stage a backlog, each behind a limited link of its own to a MinIO server. Then one agent does the
 # same alone, with its share of the files, so that both take about as long. It prints the rates. Needs root, FUSE, minio, and tc with tbf.
 #
-#   bench/movers.sh [FILES [MIB]]      for each host; default: 64 files of 8 MiB
+#   bench/run movers [FILES [MIB]]      for each host; default: 64 files of 8 MiB
 #
 #   BENCH_HOSTS       default 3
 #   BENCH_MEGABYTES   the limit of each link for a second, in each direction; default 10

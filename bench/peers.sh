@@ -3,7 +3,7 @@
 # brick, MooseFS with one chunk server, scoutfs, and scoutfs mounted with the options exclusive and only_root. Prints a Markdown table of ratios to ext4
 # with their spread, and one of how far two mounts of this build differ. Needs root.
 #
-#   bench/peers.sh [--quick] [--only-local | --only-ours] [--rounds N] [--no-install] [--before SCOUTFS]
+#   bench/run peers [--quick] [--only-local | --only-ours] [--rounds N] [--no-install] [--before SCOUTFS]
 #
 #   --quick        small trees and three short rounds, to see that it works: its figures do not repeat
 #   --only-local   without GlusterFS and MooseFS

@@ -2,7 +2,7 @@
 # Stores files in a MinIO server on the same machine and recalls them, beside 'restic backup' and 'restic restore' of the same tree, and prints
 # seconds, files per second and the processor time of all its processes. Needs root, FUSE, minio and restic.
 #
-#   bench/recall.sh [FILES [STEP...]]      default: 100000 and the steps restic verify stage grep request fairness restic-volume
+#   bench/run recall [FILES [STEP...]]      default: 100000 and the steps restic verify stage grep request fairness restic-volume
 #                                          The step online reads the files without recalls, and so warms the caches for grep.
 #
 #   BENCH_KIB   size of each file, default 4

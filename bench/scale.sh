@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Measures on computed volumes (docs/dev/computed-volume.md). Needs neither root nor FUSE.
 #
-#   bench/scale.sh curves [ROUNDS [SVG]]   what operations cost at 10^6 to 10^12 files; the fastest of 10 rounds. SVG: a file for a chart
-#   bench/scale.sh compare [FILES]         a computed volume beside one that the engine makes; default 1000000
+#   bench/run scale curves [ROUNDS [SVG]]   what operations cost at 10^6 to 10^12 files; the fastest of 10 rounds. SVG: a file for a chart
+#   bench/run scale compare [FILES]         a computed volume beside one that the engine makes; default 1000000
 #
 #   BENCH_DIR         where compare makes its volume, default TMPDIR or /tmp; some GiB for a million files
 #   BENCH_CLASSPATH   classes and test classes, default: what `mvn -pl archive -am test-compile` has left

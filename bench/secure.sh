@@ -2,7 +2,7 @@
 # Compares the rate of commits of a secure cluster with that of an open one, in turns. Each has two mounts on sparse files, and the one that does
 # not lead works: a leader's own commits do not cross TCP. Needs root.
 #
-#   bench/secure.sh [--warm-up SECONDS] [--seconds SECONDS]     default 60 each
+#   bench/run secure [--warm-up SECONDS] [--seconds SECONDS]     default 60 each
 #
 # BENCH_DIR and SCOUTFS are explained in private.sh. BENCH_DIR=/dev/shm takes the disk out, and shows the most that TLS can cost.
 set -euo pipefail

@@ -2,7 +2,7 @@
 # Archives many files of 4 KiB into an S3 server on the same machine, S3Proxy on files, and prints files per second, objects, and the agent's largest
 # memory. Needs root, FUSE, and what `mvn -pl app -am test-compile` leaves.
 #
-#   bench/store.sh [FILES [OPTION...]]      default 1000000; the options are those of 'archive run', such as --catalog-interval 0
+#   bench/run store [FILES [OPTION...]]      default 1000000; the options are those of 'archive run', such as --catalog-interval 0
 #
 #   BENCH_DIR   where volume and bucket lie, default: a new directory below TMPDIR or /tmp; 8 KiB for each file
 #   BENCH_MIB   also one file of so many MiB, default 0

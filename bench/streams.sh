@@ -2,7 +2,7 @@
 # Reads and writes a large file with fio, on loop devices in memory, and prints Markdown tables of ratios to ext4 and of processor time.
 # Needs root, fio and cc; for the pass-through also libfuse3-dev and pkg-config.
 #
-#   bench/streams.sh [--mib N] [--rounds N] [--latency-us N] [--before SCOUTFS] [--rows LIST] [--columns LIST]
+#   bench/run streams [--mib N] [--rounds N] [--latency-us N] [--before SCOUTFS] [--rows LIST] [--columns LIST]
 #
 #   --mib N           size of the file, default 1024. Each column with a device takes that much memory, and 384 MiB more
 #   --rounds N        medians are of so many, default 7

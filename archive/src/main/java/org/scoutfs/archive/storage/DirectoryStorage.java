@@ -156,12 +156,13 @@ public final class DirectoryStorage implements ObjectStorage {
     }
 
     private static boolean visitFile(Path file, String name, Visitor visitor) throws IOException {
+        Info info;
         try {
-            return visitor.visit(info(name, file));
-        } catch (NoSuchFileException e) {
-            // The file was removed after it was listed.
+            info = info(name, file);
+        } catch (NoSuchFileException e) { // The file was removed after it was listed.
             return true;
         }
+        return visitor.visit(info);
     }
 
     private static List<Found> sorted(Path folder) throws IOException {

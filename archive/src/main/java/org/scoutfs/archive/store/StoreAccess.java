@@ -17,8 +17,19 @@ import org.scoutfs.libc.NameText;
  * it, so the modes of old objects do not matter, and the tree need not be walked.
  */
 final class StoreAccess {
-    private static final List<String> FOLDERS =
-            List.of("objects", "packs", "catalog", "status", "uses", "tmp", "tables", "moved", "damaged");
+    private static final List<String> FOLDERS = List.of(
+            "objects",
+            "packs",
+            "catalog",
+            "status",
+            "uses",
+            "tmp",
+            "tables",
+            "moved",
+            "damaged",
+            "reads",
+            "staged",
+            "verified");
 
     private StoreAccess() {}
 
@@ -63,8 +74,8 @@ final class StoreAccess {
      * user.
      */
     private static int writer(Path root) throws IOException {
-        Path mark = root.resolve(StoreHeader.NAME);
-        int writer = owner(Files.exists(mark) ? mark : root.resolve("tmp"));
+        Path header = root.resolve(StoreHeader.NAME);
+        int writer = owner(Files.exists(header) ? header : root.resolve("tmp"));
         Path statuses = root.resolve("status");
         FileTime latest = null;
         for (Path status : Files.isDirectory(statuses) ? FileLayout.entries(statuses) : List.<Path>of()) {

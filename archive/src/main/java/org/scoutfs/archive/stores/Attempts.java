@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
 
 /**
  * A set of concurrent calls whose results the caller takes in the order in which they end. A call that the caller no
- * longer waits for keeps running, and its result is dropped. Not thread-safe.
+ * longer waits for keeps running, and its result is dropped or {@linkplain #abandon cleaned up}. Not thread-safe.
  *
  * @param <K> the key that identifies a call
  */
@@ -24,6 +25,9 @@ final class Attempts<K, T> {
     private final Condition changed = lock.newCondition();
     private final Deque<Ended<K, T>> ended = new ArrayDeque<>();
     private final List<K> running = new ArrayList<>();
+
+    /** Takes the results of all calls once the caller has stopped waiting. It is used under the lock. */
+    private @Nullable Consumer<T> cleanUp;
 
     /** How a call has ended. */
     record Ended<K, T>(K key, @Nullable T value, @Nullable Throwable failure, long tookNanos) {
@@ -69,13 +73,34 @@ final class Attempts<K, T> {
     }
 
     private void end(Ended<K, T> call) {
+        Consumer<T> late;
         lock.lock();
         try {
-            ended.add(call);
-            changed.signal();
+            late = cleanUp;
+            if (late == null) {
+                ended.add(call);
+                changed.signal();
+            }
         } finally {
             lock.unlock();
         }
+        if (late != null && call.value != null) {
+            late.accept(call.value);
+        }
+    }
+
+    /** Stops waiting. The results that were not taken, and those that still come, are given to {@code cleanUp}. */
+    void abandon(Consumer<T> cleanUp) {
+        List<Ended<K, T>> left;
+        lock.lock();
+        try {
+            this.cleanUp = cleanUp;
+            left = List.copyOf(ended);
+            ended.clear();
+        } finally {
+            lock.unlock();
+        }
+        left.forEach(this::end);
     }
 
     /** Returns the keys of the calls whose results were not taken yet. */

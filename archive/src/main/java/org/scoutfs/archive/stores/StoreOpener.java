@@ -130,6 +130,7 @@ public final class StoreOpener {
             results.put(ended.key(), ended);
             limit = ended.failure() == null ? Math.min(limit, host.clock().nanoTime() - start + timeoutNanos) : limit;
         }
+        attempts.abandon(ArchiveStore::close);
         for (int i = 0; i < all.size(); i++) {
             add(all.get(i), results.get(i));
         }

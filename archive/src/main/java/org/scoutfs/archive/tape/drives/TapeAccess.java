@@ -26,7 +26,7 @@ public record TapeAccess(Supplier<String> hostName, Supplier<ScsiBus> bus) {
      * numbers.
      */
     public static boolean isSimulated() {
-        return System.getenv(LibraryFolder.VARIABLE) != null;
+        return !System.getenv().getOrDefault(LibraryFolder.VARIABLE, "").isEmpty();
     }
 
     public static TapeAccess ofHost() {

@@ -124,7 +124,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: the store has missed a restore, and gets no copies"
-              description: "Run 'scoutfs archive adopt', and start the agents anew."
+              description: "Run 'scoutfs archive adopt', and restart the agents."
 
   - name: what an administrator has to know within 15 s, with looks every few seconds
     interval: 5s
@@ -291,8 +291,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, store: /gone, instance: "a:1"}
             exp_annotations:
-              summary: "/gone on a:1: the archive store cannot be looked at"
-              description: "Mount the store; 'scoutfs archive status' says what is in the way."
+              summary: "/gone on a:1: the archive store cannot be reached"
+              description: "Mount the store; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
 
   - name: at one mount waits begin and end, at another they only begin
     interval: 1m
@@ -314,7 +314,7 @@ tests:
           - exp_labels: {severity: warning, mountpoint: /b, instance: "a:1"}
             exp_annotations:
               summary: "/b on a:1: operations wait for contents from the archive (41)"
-              description: "An archive agent must run on this mount: 'scoutfs archive status'."
+              description: "Check that an archive agent runs on this host, and what 'scoutfs archive status' reports."
 
   - name: one store is verified in time, and another one is not
     interval: 10s

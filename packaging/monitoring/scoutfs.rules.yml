@@ -263,8 +263,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.store }} on {{ $labels.instance }}: the archive store cannot be looked at"
-          description: "Mount the store; 'scoutfs archive status' says what is in the way."
+          summary: "{{ $labels.store }} on {{ $labels.instance }}: the archive store cannot be reached"
+          description: "Mount the store; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
 
       # Every host that looks at the store says the same.
       - alert: ScoutfsArchiveStoreFails
@@ -282,7 +282,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: the store has missed a restore, and gets no copies"
-          description: "Run 'scoutfs archive adopt', and start the agents anew."
+          description: "Run 'scoutfs archive adopt', and restart the agents."
 
       - alert: ScoutfsArchiveStoreExposed
         expr: max by (store) (scoutfs_archive_trouble{trouble="exposed"}) == 1
@@ -431,7 +431,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: operations wait for contents from the archive ({{ $value }})"
-          description: "An archive agent must run on this mount: 'scoutfs archive status'."
+          description: "Check that an archive agent runs on this host, and what 'scoutfs archive status' reports."
 
       # Some are harmless: a sync of much data takes long.
       - alert: ScoutfsSlowRequests

@@ -77,10 +77,7 @@ public final class Main implements Runnable, CommandLines {
     private static CommandLine build(CommandTable... commands) {
         CommandLine line = Parsers.of(
                 new Main(), Arrays.stream(commands).map(CommandTable::type).toArray(Class<?>[]::new));
-        line.getSubcommands().values().stream()
-                .map(command -> command.getCommandSpec().usageMessage())
-                .filter(usage -> !usage.exitCodeList().isEmpty())
-                .forEach(usage -> usage.exitCodeListHeading("%nExit codes:%n"));
+        addExitCodeHeadings(line);
         line.setOut(writer(FileDescriptor.out));
         line.setErr(writer(FileDescriptor.err));
         line.registerConverter(long.class, new ByteSizes.NumberConverter());
@@ -93,6 +90,14 @@ public final class Main implements Runnable, CommandLines {
         line.setExecutionExceptionHandler(Failures::failed);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandList::of);
         return line;
+    }
+
+    private static void addExitCodeHeadings(CommandLine line) {
+        UsageMessageSpec usage = line.getCommandSpec().usageMessage();
+        if (!usage.exitCodeList().isEmpty()) {
+            usage.exitCodeListHeading("%nExit codes:%n");
+        }
+        line.getSubcommands().values().forEach(Main::addExitCodeHeadings);
     }
 
     /** Names go out as the bytes that they are. */

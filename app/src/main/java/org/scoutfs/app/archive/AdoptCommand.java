@@ -67,7 +67,7 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
                 }
                 target.log().plain(store.location() + " belongs to the volume at " + target.mountPath());
             }
-            target.log().plain("start its agents anew");
+            target.log().plain("restart the agents of this volume");
             return opened.missing().isEmpty() ? 0 : Failures.FAILED;
         }
     }

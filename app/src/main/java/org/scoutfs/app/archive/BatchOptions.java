@@ -3,6 +3,7 @@ package org.scoutfs.app.archive;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.tape.drives.Attachment;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.value.ByteSizes;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -20,6 +21,7 @@ public final class BatchOptions {
     private CommandSpec spec;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--batch",
             paramLabel = "SIZE",
             converter = ByteSizes.SizeConverter.class,
@@ -27,6 +29,7 @@ public final class BatchOptions {
     private @Nullable Long batchBytes;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--wait",
             paramLabel = "TIME",
             converter = Seconds.class,

@@ -15,6 +15,7 @@ import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -41,6 +42,7 @@ final class NewStoreOptions {
     private boolean packed;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--contents",
             paramLabel = "PLACE",
             description = "Keep the contents of files in this separate, empty directory or bucket, such as a bucket"

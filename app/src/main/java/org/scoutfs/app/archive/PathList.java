@@ -3,6 +3,7 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import org.scoutfs.app.requests.PathInput;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,6 +18,7 @@ final class PathList {
     private List<String> paths = List.of();
 
     @Option(
+            order = HelpLayout.SHARED,
             names = {"-0", "--null"},
             description = "Read paths that end with a NUL byte, as from find -print0.")
     private boolean nul;

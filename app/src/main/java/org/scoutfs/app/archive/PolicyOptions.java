@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.cli.command.HelpLayout;
 import picocli.CommandLine.Option;
 
 /** The options that exist both as settings of a volume and as options of an agent. */
@@ -29,14 +30,16 @@ final class PolicyOptions {
     private @Nullable Long lowWater;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--keep",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --high-water, do not release files that were archived or staged within this time,"
-                    + " unless programs are waiting for space. Default: 10m.")
+            description = "With --high-water, do not release files that were archived or staged within this time."
+                    + " Default: 10m, but 0 while programs wait for space.")
     private @Nullable Long keep;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--settle",
             paramLabel = "TIME",
             converter = Seconds.class,
@@ -45,6 +48,7 @@ final class PolicyOptions {
     private @Nullable Long settle;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--space-wait",
             paramLabel = "TIME",
             converter = Seconds.class,

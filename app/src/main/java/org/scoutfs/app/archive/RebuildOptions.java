@@ -16,6 +16,7 @@ import org.scoutfs.archive.tape.rebuild.FromTape;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
 import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.cli.command.EmptyWords;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine;
@@ -27,6 +28,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The options and the code that {@code tape rebuild} and {@code archive restore --from-tape} share. */
 public final class RebuildOptions {
     @Option(
+            order = HelpLayout.RARE,
             names = "--id",
             paramLabel = "ID",
             converter = Id.class,

@@ -39,6 +39,7 @@ import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.command.Parsers;
 import org.scoutfs.cli.log.LogSetup;
 import org.scoutfs.cli.value.ByteSizes;
@@ -103,6 +104,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private StoresOrVolume stores = new StoresOrVolume();
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--only",
             description = "Use only the stores that are named. By default, the other stores of the same volume are"
                     + " used too, and files whose contents are in a missing store stay offline until it is"
@@ -164,12 +166,14 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private boolean force;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--json",
             description =
                     "With --path, print JSON lines: one for each existing name that was kept, then the" + " totals.")
     private boolean json;
 
     @Option(
+            order = HelpLayout.RARE,
             names = {"-A", "--allow-small-size"},
             description = "Permit devices of less than 64 GiB.")
     private boolean allowSmall;

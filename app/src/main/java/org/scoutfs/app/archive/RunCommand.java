@@ -15,6 +15,7 @@ import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.system.Signals;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
@@ -70,6 +71,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private boolean stageOnly;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--no-recall",
             description =
                     "Let programs fail at once with ENODATA on offline files, unless 'archive stage' has requested"
@@ -88,6 +90,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private boolean dryRun;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--copies",
             paramLabel = "N",
             defaultValue = "32",
@@ -96,6 +99,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private int copies;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--stages",
             paramLabel = "N",
             defaultValue = "64",
@@ -105,6 +109,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private int stages;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--interval",
             paramLabel = "TIME",
             converter = Seconds.class,
@@ -114,6 +119,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private long interval;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--poll-ms",
             paramLabel = "MS",
             defaultValue = "100",
@@ -121,6 +127,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private long pollMs;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--catalog-interval",
             paramLabel = "TIME",
             converter = Seconds.class,

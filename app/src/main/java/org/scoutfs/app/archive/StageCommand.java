@@ -10,6 +10,7 @@ import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -49,6 +50,7 @@ public final class StageCommand extends FilesCommand {
     private boolean all;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--accept-older",
             description = "If a file has changed since it was archived, stage its offline parts from that older"
                     + " copy anyway. If something other than the agent released the file, it gets outdated"

@@ -76,7 +76,7 @@ final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer
             if (opened.store(known.id()) != null) {
                 throw new FsException(
                         Errno.EBUSY,
-                        "the store " + known.shown() + " answers",
+                        "the store " + known.shown() + " still answers, so it is not given up",
                         new Advice("'scoutfs archive store retire' saves what only it has; --force gives it up without"
                                 + " saving anything"));
             }

@@ -12,6 +12,7 @@ import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
@@ -31,6 +32,7 @@ public final class StoreOptions {
     private CommandSpec spec;
 
     @Option(
+            order = HelpLayout.SHARED,
             names = {"-s", "--store"},
             paramLabel = "STORE",
             description = "Use this store: its name, a directory, or s3://BUCKET/PREFIX. Repeat the option for several"

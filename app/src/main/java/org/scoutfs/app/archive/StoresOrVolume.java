@@ -15,6 +15,7 @@ import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.ioctl.VolumePath;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -38,6 +39,7 @@ public final class StoresOrVolume {
     private StoreOptions stores = new StoreOptions();
 
     @Option(
+            order = HelpLayout.FIRST,
             names = {"-p", "--volume"},
             paramLabel = "PATH",
             description = "Use the stores of the volume that is mounted here, instead of naming them.")
@@ -136,7 +138,7 @@ public final class StoresOrVolume {
                     all.close();
                     throw new FsException(
                             Errno.EINVAL,
-                            store.location() + " is no tape store: 'scoutfs archive store add --tape' creates one");
+                            store.location() + " is not a tape store: 'scoutfs archive store add --tape' creates one");
                 }
             }
         }

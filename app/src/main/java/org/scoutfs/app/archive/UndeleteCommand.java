@@ -98,7 +98,7 @@ final class UndeleteCommand extends RestoringCommand {
     @Override
     protected void restoreAll() throws FsException, IOException {
         if (into != null && (into.isEmpty() || !Files.isDirectory(NameText.path(into)))) {
-            throw new FsException(Errno.ENOTDIR, "--into needs a directory, and '" + into + "' is none");
+            throw new FsException(Errno.ENOTDIR, "--into needs a directory, and '" + into + "' is not one");
         }
         long latest = at == null ? Long.MAX_VALUE : at.unixSeconds();
         try (Host host = Host.system()) {

@@ -11,6 +11,7 @@ import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.verify.ScheduledVerification;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.output.Output;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.FsException;
@@ -81,6 +82,7 @@ public final class VerifyCommand extends FilesCommand {
     private @Nullable Long maxAge;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--restore-cold",
             description = "With --budget, also restore and read cold copies. The storage provider charges for that.")
     private boolean restoreCold;
@@ -95,6 +97,7 @@ public final class VerifyCommand extends FilesCommand {
     private boolean json;
 
     @Option(
+            order = HelpLayout.RARE,
             names = "--agent-options",
             parameterConsumer = AgentStoreOptions.class,
             description = "Treat the rest of the command line as options of 'scoutfs archive run', and also use the"

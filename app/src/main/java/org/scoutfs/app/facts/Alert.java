@@ -229,7 +229,7 @@ public enum Alert {
     OFFLINE_WAITS(
             Severity.WARNING,
             "{operations wait} for contents from the archive",
-            "an archive agent must run on this mount: 'scoutfs archive status'",
+            "check that an archive agent runs on this host, and what 'scoutfs archive status' reports",
             "The alert comes when no program got any contents for half an hour."),
     ARCHIVE_STOPPED(
             Severity.WARNING,
@@ -244,8 +244,9 @@ public enum Alert {
             "If no agent runs, start one."),
     ARCHIVE_STORE_DOWN(
             Severity.WARNING,
-            "the archive store cannot be looked at",
-            "mount the store; 'scoutfs archive status' says what is in the way",
+            "the archive store cannot be reached",
+            "mount the store; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store"
+                    + " lose'",
             "The store or its volume is not mounted on this host, or does not answer."),
     ARCHIVE_STORE_FAILS(
             Severity.WARNING,
@@ -256,7 +257,7 @@ public enum Alert {
     ARCHIVE_STORE_UNADOPTED(
             Severity.WARNING,
             "the store has missed a restore, and gets no copies",
-            "run 'scoutfs archive adopt', and start the agents anew",
+            "run 'scoutfs archive adopt', and restart the agents",
             "Files that need a copy in this store are not released."),
     ARCHIVE_STORE_EXPOSED(
             Severity.WARNING,

@@ -16,7 +16,7 @@ import org.scoutfs.error.Counted;
  * An archive store as this host sees it.
  *
  * @param path its directory; users' text
- * @param progress null if the store cannot be looked at
+ * @param progress null if the store cannot be reached
  * @param backlog null if the store or its volume cannot be looked at
  * @param forbidden whether this user has no permission for it
  * @param disk the data device of its volume; null if that volume cannot be looked at
@@ -48,7 +48,7 @@ public record StoreFacts(
     /** Who archives, in words. */
     public String agentText() {
         return progress == null
-                ? "the store cannot be looked at"
+                ? "the store cannot be reached"
                 : switch (progress.agent()) {
                     case RUNNING -> "an agent archives";
                     case DONE -> "the last agent has ended as it should";
@@ -73,7 +73,7 @@ public record StoreFacts(
         }
         if (backlog.files() == 0) {
             if (backlog.more()) {
-                return "many changed files are still to be looked at";
+                return "the agent has yet to check many changed files";
             }
             return isComplete()
                     ? "everything is archived"

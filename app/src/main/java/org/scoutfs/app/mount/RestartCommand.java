@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** {@code scoutfs restart}. */
 @Command(
         name = "restart",
-        description = "Give a mount a new daemon of this release, while its programs go on.",
+        description = "Give a mount a new daemon of this version of ScoutFS, while its programs keep running.",
         footer = {
             "",
             "Calls pause for a second or two. If the new daemon cannot start, the old one goes on.",
@@ -106,7 +106,7 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
         try {
             return daemon.restart(timeoutSeconds);
         } catch (IOException e) {
-            throw new FsException(Errno.EIO, "its daemon cannot be looked at: " + Reason.of(e), e);
+            throw new FsException(Errno.EIO, "its daemon cannot be queried: " + Reason.of(e), e);
         } catch (InterruptedException e) {
             throw new FsException(Errno.EINTR, "interrupted while it waited", e);
         }

@@ -107,11 +107,11 @@ public final class CheckCommands {
                 "3:--apply repairs everything, or the rest if it comes after --apply.",
                 "4:Problems are left that it cannot repair."
             },
-            description = "Show what can be mended in an unmounted volume, and mend it with --apply.",
+            description = "Show what can be repaired in an unmounted volume, and repair it with --apply.",
             footer = {
                 "",
-                "It mends only what follows from something that is whole: records of free space and bloom blocks that"
-                    + " are damaged themselves, metadata blocks that are neither used nor free, wrong counts and"
+                "It repairs only what follows from something that is whole: records of free space and bloom blocks"
+                    + " that are damaged themselves, metadata blocks that are neither used nor free, wrong counts and"
                     + " totals, items that an index lacks or has too much, names that lack one of their items. Files"
                     + " without a name come to /lost+found, names without a file are removed. It never changes"
                     + " contents of files, attributes, or names of files that exist.",

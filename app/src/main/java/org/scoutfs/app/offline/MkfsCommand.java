@@ -9,6 +9,7 @@ import org.scoutfs.alloc.AllocLevels;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.DeviceErrors;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
@@ -51,6 +52,7 @@ public final class MkfsCommand extends OfflineCommand {
     private List<String> slotTexts = List.of();
 
     @Option(
+            order = HelpLayout.RARE,
             names = {"-m", "--max-meta-size"},
             paramLabel = "SIZE",
             converter = ByteSizes.SizeConverter.class,
@@ -58,6 +60,7 @@ public final class MkfsCommand extends OfflineCommand {
     private @Nullable Long maxMetaSize;
 
     @Option(
+            order = HelpLayout.RARE,
             names = {"-d", "--max-data-size"},
             paramLabel = "SIZE",
             converter = ByteSizes.SizeConverter.class,
@@ -65,12 +68,14 @@ public final class MkfsCommand extends OfflineCommand {
     private @Nullable Long maxDataSize;
 
     @Option(
+            order = HelpLayout.RARE,
             names = {"-z", "--data-alloc-zone-blocks"},
             paramLabel = "BLOCKS",
             description = "Divide the data device into zones of this many 4 KiB blocks, one mount each.")
     private @Nullable Long zoneBlocks;
 
     @Option(
+            order = HelpLayout.RARE,
             names = {"-V", "--format-version"},
             paramLabel = "VERSION",
             defaultValue = "2",

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.progress.ProgressOption;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
@@ -19,11 +20,15 @@ public final class UserOptions {
                     + " directory stands for all files below it.";
 
     @Option(
+            order = HelpLayout.SHARED,
             names = {"-0", "--null"},
             description = "Read paths that end with a NUL byte, as from find -print0.")
     private boolean nul;
 
-    @Option(names = "--json", description = "Print one JSON object for each file instead of text.")
+    @Option(
+            order = HelpLayout.SHARED,
+            names = "--json",
+            description = "Print one JSON object for each file instead of text.")
     private boolean json;
 
     @Mixin

@@ -94,7 +94,7 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
                             + " interrupted goes on anyway. This is for timers.")
     private long every;
 
-    @Option(names = "--restart", description = "Begin anew instead of going on with an interrupted scrub.")
+    @Option(names = "--restart", description = "Start from the beginning instead of resuming an interrupted scrub.")
     private boolean restart;
 
     @Option(names = "--json", description = "Print JSON lines: one for each problem, then one with the sums.")

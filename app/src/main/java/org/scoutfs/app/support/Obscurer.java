@@ -45,8 +45,10 @@ final class Obscurer {
     private static final String REMOTE_PATH = "(?<![\\w.-])[\\w.-]++:" + REST_OF_PATH;
 
     /** The path of a user's file in a message of an agent or a scrub: not in quotes, and with any characters. */
-    private static final String FILE = "(?<=archive |stage |part of |staging of |release |look at |problem |] |:"
-        + " )/(?:.*(?=, will try again: | is put off, | is not released: |, \\d+ waiting operation)|.*?(?=: |(?m:$)))";
+    private static final String FILE =
+            "(?<=archive |stage |part of |staging of |release |look at |cannot read |problem |] |: )/(?:.*(?=, will"
+                + " try again: | is put off, | is postponed[,:] | is not released: |, \\d+ waiting operation)|.*?(?=:"
+                + " |(?m:$)))";
 
     private static final String URL = "(?<![\\w+.-])[a-zA-Z][\\w+.-]*+://[^\\s'\"<>]*[^\\s'\"<>.,;:)\\]]";
     private static final String OPTION_VALUE =

@@ -294,7 +294,7 @@ final class TopText {
         }
         for (StoreFacts store : stores) {
             String state = store.backlog() == null
-                    ? "cannot be looked at"
+                    ? "cannot be reached"
                     : store.backlog().atLeast()
                             + Counted.of(store.backlog().files(), "changed file waits", "changed files wait")
                             + " for it, "

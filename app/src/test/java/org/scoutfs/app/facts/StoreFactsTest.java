@@ -26,7 +26,7 @@ class StoreFactsTest {
     @Test
     void emptyFilesAtTheHeadOfALongBacklogDoNotHideIt() {
         assertThat(text(0, false)).isEqualTo("everything is archived");
-        assertThat(text(0, true)).isEqualTo("many changed files are still to be looked at");
+        assertThat(text(0, true)).isEqualTo("the agent has yet to check many changed files");
     }
 
     @Test

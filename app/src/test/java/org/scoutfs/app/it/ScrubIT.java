@@ -206,6 +206,6 @@ class ScrubIT {
         assertThat(elsewhere.err()).contains("no ScoutFS volume is mounted at '" + dir + "'");
         InProcess.Result noStore = scrub("--data", volume.mountPoint().toString());
         assertThat(noStore.exitCode()).isEqualTo(1);
-        assertThat(noStore.err()).contains("is no archive store");
+        assertThat(noStore.err()).contains("is not an archive store");
     }
 }

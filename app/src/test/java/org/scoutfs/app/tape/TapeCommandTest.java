@@ -86,7 +86,7 @@ class TapeCommandTest {
         assertThat(run("tape", "selftest")).isEqualTo(64);
         assertThat(run("tape", "selftest", "--size", "0", file.toString())).isEqualTo(64);
         assertThat(run("tape", "selftest", file.toString())).isEqualTo(1);
-        assertThat(text.toString()).contains("--size must be", "is no SCSI generic device");
+        assertThat(text.toString()).contains("--size must be", "is not a SCSI generic device");
         assertThat(file).hasContent("kept");
     }
 

@@ -204,7 +204,7 @@ public class TapeStoreStatusTest {
     void badBarcodesAreRefusedAndBatchesChangeFromAnyHost() throws Exception {
         InProcess.Result label = InProcess.run("tape", "label", "-s", place.toString(), "a b");
         assertThat(label.exitCode()).isEqualTo(64);
-        assertThat(label.err()).contains("'a b' is no barcode");
+        assertThat(label.err()).contains("'a b' is not a barcode");
         assertThat(InProcess.run("tape", "attach", "-s", place.toString(), "--batch", "1G", "--wait", "2h")
                         .out())
                 .contains("on far", "restart it");

@@ -20,6 +20,7 @@ import org.scoutfs.archive.rules.Rules;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
@@ -296,13 +297,15 @@ final class ReleaseWork {
     }
 
     private void logRelease(Volume.Space space, long freed, long excess) {
-        log.info("the data device was %d %% full%s, released %d of %d bytes%s%s"
+        log.info("the data device was %d %% full%s; released %s, and the goal was %s%s%s"
                 .formatted(
                         space.usedPercent(),
                         pressure.isDemanded() ? " and programs wanted more room" : "",
-                        freed,
-                        excess,
-                        space.usedPercent() > policy.lowPercent() ? " down to " + policy.lowPercent() + " %" : "",
+                        Amounts.bytes(freed),
+                        Amounts.bytes(excess),
+                        space.usedPercent() > policy.lowPercent()
+                                ? " to get down to " + policy.lowPercent() + " %"
+                                : "",
                         freed < excess
                                 ? "; the other files are not archived yet, pinned, kept by a rule, or within --keep"
                                 : ""));

@@ -120,7 +120,8 @@ final class PackShrinker {
             mode = Mode.ON;
             for (AgentStatuses.Status status : store.statuses().list()) {
                 if (status.mayStillRun(now) && !status.supportsVersion(ArchiveStore.MOVES_VERSION)) {
-                    report.line("packs are not shrunk: the agent " + status.agent() + " is of an earlier release and"
+                    report.line("packs are not shrunk: the agent " + status.agent()
+                            + " runs an older version of ScoutFS and"
                             + " would not find the moved contents; upgrade it, and prune again an hour later");
                     mode = Mode.OFF;
                     break;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the most recently parsed records. A release asks about ten times for the record of each file of a batch, and
- * without this cache spent a quarter of its time on parsing ({@code bench/recall.sh}). Thread-safe: a lost update only
+ * without this cache spent a quarter of its time on parsing ({@code bench/run recall}). Thread-safe: a lost update only
  * costs another parse.
  */
 final class ParsedRecords {

@@ -27,8 +27,8 @@ import org.scoutfs.error.FsException;
 /**
  * Checks the copies of one batch of files ahead of their turn, on another thread. The copies of small files are read
  * with one request for neighbours in a pack, and the files themselves with one call for many. This optimization
- * releases small files about ten times as fast ({@code bench/recall.sh}), and keeps many larger ones in flight
- * ({@code bench/far.sh}). It decides and reports nothing: the {@link CopyCheck} repeats each check that did not pass
+ * releases small files about ten times as fast ({@code bench/run recall}), and keeps many larger ones in flight
+ * ({@code bench/run far}). It decides and reports nothing: the {@link CopyCheck} repeats each check that did not pass
  * here. Not thread-safe.
  */
 final class EarlyChecks {

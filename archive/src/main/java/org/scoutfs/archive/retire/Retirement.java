@@ -113,7 +113,8 @@ public final class Retirement {
                     && ArchiveProgress.mayRun(status.values(), context.nowSeconds())) {
                 throw new FsException(
                         Errno.EBUSY,
-                        "the agent " + status.agent() + " is of an earlier release, and would go on archiving into "
+                        "the agent " + status.agent()
+                                + " runs an older version of ScoutFS, and would keep archiving into "
                                 + store.location(),
                         new Advice("upgrade it; if it has ended, repeat this command in ten minutes"));
             }

@@ -83,7 +83,7 @@ public final class RulesCheck {
             if (other.condition().covers(clause.condition())) {
                 throw new BadRulesException(
                         clause.lines().rule(),
-                        ("'%s' can never hold, because '%s' in line %d comes first and matches all its files;"
+                        ("'%s' can never apply, because '%s' in line %d comes first and matches all its files;"
                                         + " move it before that rule, or remove it")
                                 .formatted(
                                         clause.rule().name(),

@@ -266,6 +266,6 @@ public final class ProgramRecalls {
         String name = volume.name(ino);
         log.count(AgentCount.STAGES_PUT_OFF, 1);
         log.troubles().report(ArchiveTrouble.STAGING, ino, name + ": " + why);
-        log.problem("staging of " + name + " is put off, who waits goes on waiting: " + why);
+        log.problem("staging of " + name + " is postponed, and programs keep waiting: " + why);
     }
 }

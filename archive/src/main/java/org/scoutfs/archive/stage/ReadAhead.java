@@ -21,8 +21,8 @@ import org.scoutfs.error.FsException;
 
 /**
  * Stages the neighbours of a recalled file, so that a program that walks through files finds the next ones online. This
- * optimization saves {@code grep -r} a request for each small file ({@code bench/recall.sh}), and keeps many larger
- * files in flight ({@code bench/far.sh}). Thread-safe.
+ * optimization saves {@code grep -r} a request for each small file ({@code bench/run recall}), and keeps many larger
+ * files in flight ({@code bench/run far}). Thread-safe.
  *
  * <p>A user's first recall in a directory or pack stages only that file. The next recall stages four more, and each
  * later one twice as many. The neighbours are the offline files that follow in a listing of the directory, then those

@@ -19,7 +19,7 @@ import org.scoutfs.error.FsException;
 
 /**
  * Stages small files that are neighbours in a pack with one request to the store and one call to the mount. This
- * optimization is about thirty times as fast as a {@link StageJob} for each file ({@code bench/recall.sh}). It reports
+ * optimization is about thirty times as fast as a {@link StageJob} for each file ({@code bench/run recall}). It reports
  * no errors and orders no restores: a file that stays offline gets a job, which reports the reason. Thread-safe.
  */
 public final class SmallStaging {

@@ -114,7 +114,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         } catch (NoSuchFileException e) {
             throw new IOException(
                     storage.location()
-                            + " is no archive store, or the store is not mounted there: it has no file 'store'"
+                            + " is not an archive store, or the store is not mounted there: it has no file 'store'"
                             + " (mount it; 'scoutfs archive store add' makes a new one)",
                     e);
         } catch (AccessDeniedException e) {
@@ -131,7 +131,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         boolean known = m.matches() && Integer.parseInt(m.group(1)) <= BLOCKS;
         if (!known || m.group(2) == null) {
             throw new IOException(where
-                    + " is not the mark of a store that this version of ScoutFS knows"
+                    + " is not the header of a store that this version of ScoutFS knows"
                     + (m.matches() && !known ? ": it is of version " + m.group(1) + ", use a newer scoutfs" : ""));
         }
         int version = Integer.parseInt(m.group(1));

@@ -72,7 +72,7 @@ public final class StoreSet implements AutoCloseable {
 
         /** Returns the warning for a command that continues without this store. */
         public String warning() {
-            return "going on without the store " + Storages.withoutOptions(place) + ": " + Reason.of(why);
+            return "continuing without the store " + Storages.withoutOptions(place) + ": " + Reason.of(why);
         }
 
         /** Opens the store, for a caller that polls whether it is back. */

@@ -128,7 +128,7 @@ public final class ContentsScrub implements AutoCloseable {
                 problems.add(volume.name(ino) + ": contents cannot be read: " + Failures.text(e.errno()));
             } else if (e.errno() != Errno.ESTALE && e.errno() != Errno.ENOENT) {
                 throw new FsException(
-                        e.errno(), "cannot look at " + volume.name(ino) + ": " + Failures.text(e.errno()), e);
+                        e.errno(), "cannot read " + volume.name(ino) + ": " + Failures.text(e.errno()), e);
             }
         }
     }

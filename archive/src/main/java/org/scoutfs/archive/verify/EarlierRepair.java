@@ -82,7 +82,7 @@ final class EarlierRepair {
         String failure = "";
         try {
             if (!read.isEmpty() && !store.rewrite(sound, clock.wallTime().seconds())) {
-                failure = "an agent of an earlier release would not find it in a new pack; upgrade that agent, and"
+                failure = "an older agent would not find it in a new pack; upgrade that agent, and"
                         + " repeat this command an hour later";
             }
         } catch (IOException e) {

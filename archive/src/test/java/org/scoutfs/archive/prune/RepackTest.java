@@ -97,7 +97,7 @@ class RepackTest {
         f.store.statuses().save("old", "time 1\n");
         assertThat(f.prune().moved()).isZero();
         assertThat(f.store.version()).isEqualTo(3);
-        assertThat(f.output()).contains("the agent old is of an earlier release");
+        assertThat(f.output()).contains("the agent old runs an older version of ScoutFS");
         f.pass(DAY);
         f.store.statuses().save("new", AgentStatuses.STORE_VERSION_LINE + " 4\n");
         assertThat(f.prune().moved()).isEqualTo(4);

@@ -280,7 +280,7 @@ class RetirementTest {
                             "earlier",
                             "time " + v.now() + "\narchives false\n" + AgentStatuses.STORE_VERSION_LINE + " 4\n");
 
-            assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("earlier release");
+            assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("older version");
             assertThat(state(A)).isEqualTo(KnownStore.State.ACTIVE);
             v.pause(600);
             assertThat(retire(A, B).failed()).isZero();

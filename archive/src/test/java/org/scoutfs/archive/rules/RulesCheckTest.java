@@ -30,10 +30,10 @@ class RulesCheckTest {
         +name = 'a';files = '*.idx, *.bai'          | line 3: files: '*.idx, *.bai' is taken for one name
         +files = '*.idx,*.bai'                      | is taken for one name
         +files = '*.idx *.bai'                      | is taken for one name
-        +name = 'all';+files = 'a'                  | line 3: 'rule 2' can never hold, because 'all' in line 1
-        +path = '/*';+path = '/a/b';owner = 7       | can never hold
-        +files = ['*.[ch]', 'x?'];+files = '{a*.c,x[1-3]}' | can never hold
-        +min_size = 1;owner = [1, 2];+min_size = 2;owner = 2 | can never hold
+        +name = 'all';+files = 'a'                  | line 3: 'rule 2' can never apply, because 'all' in line 1
+        +path = '/*';+path = '/a/b';owner = 7       | can never apply
+        +files = ['*.[ch]', 'x?'];+files = '{a*.c,x[1-3]}' | can never apply
+        +min_size = 1;owner = [1, 2];+min_size = 2;owner = 2 | can never apply
         """)
     void aRuleThatCannotFitIsRefused(String text, String message) {
         assertThatThrownBy(() -> check(text))

@@ -233,7 +233,7 @@ class ArchiveStoreTest {
         Files.writeString(used.resolve("something"), "");
         assertThatThrownBy(() -> TestStores.createVersion1(used, 1, 1)).hasMessageContaining("empty directory");
         Files.writeString(root.resolve("store"), "scoutfs-archive 2 id=1\n");
-        assertThatThrownBy(this::open).hasMessageContaining("not the mark");
+        assertThatThrownBy(this::open).hasMessageContaining("not the header");
     }
 
     @Test

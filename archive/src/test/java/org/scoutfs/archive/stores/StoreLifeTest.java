@@ -170,7 +170,7 @@ class StoreLifeTest {
             v.stop();
             f.hanging.add(A);
             f.start();
-            v.await("the start", () -> v.lines.toString().contains("going on without the store"));
+            v.await("the start", () -> v.lines.toString().contains("continuing without the store"));
 
             f.hangsAtOpen(A, 3);
             v.await("the next session", () -> f.hanging.contains(A));

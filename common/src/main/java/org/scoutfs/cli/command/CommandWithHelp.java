@@ -10,6 +10,7 @@ import picocli.CommandLine.Spec;
 /** What every command has: {@code -?}, {@code --help} and {@code --usage} show its help on standard output. */
 public abstract class CommandWithHelp {
     @Option(
+            order = HelpLayout.LAST,
             names = {"-?", "--help", "--usage"},
             usageHelp = true,
             description = "Show this help.")

@@ -19,7 +19,7 @@ public final class Parsers {
             line.addSubcommand(new CommandLine(subcommand));
         }
         EmptyWords.prepare(line);
-        HelpOrder.apply(line);
+        HelpLayout.apply(line);
         return line.setExpandAtFiles(false).setTrimQuotes(false);
     }
 }

@@ -2,6 +2,7 @@ package org.scoutfs.cli.ioctl;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -16,6 +17,7 @@ public final class VolumePath {
     private static final String VARIABLE = "SCOUTFS_MOUNT_PATH";
 
     @Option(
+            order = HelpLayout.FIRST,
             names = {"-p", "--path"},
             paramLabel = "PATH",
             description = "Name any path within the mount (default: SCOUTFS_MOUNT_PATH or the working directory).")

@@ -3,6 +3,7 @@ package org.scoutfs.cli.output;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Option;
 @Command
 public abstract class ListingCommand extends CommandWithHelp implements Callable<Integer> {
     @Option(
+            order = HelpLayout.SHARED,
             names = "--json",
             description =
                     "Print one JSON object a line instead, with all fields, whole numbers, and names as they are.")

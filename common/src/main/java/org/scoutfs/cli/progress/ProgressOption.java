@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Option;
 
@@ -13,6 +14,7 @@ public final class ProgressOption {
     public static final int STDERR = 2;
 
     @Option(
+            order = HelpLayout.SHARED,
             names = "--progress",
             description =
                     "Say on standard error how far it is, a line every few seconds; on a terminal it is said anyway.")

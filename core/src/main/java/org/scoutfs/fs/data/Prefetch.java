@@ -21,7 +21,7 @@ import org.scoutfs.lock.ClusterLock;
 /**
  * A trick: while a program reads a file in order and past the kernel's pages, where the kernel reads nothing ahead, the
  * workers fetch the next 4 MiB. Gain: where the device has 1 ms of latency, O_DIRECT reads about three times as fast.
- * Measured by {@code bench/streams.sh --latency-us 1000}.
+ * Measured by {@code bench/run streams --latency-us 1000}.
  *
  * <p>A chunk is a copy of blocks that were written and had no page in memory when it was planned. It is used only while
  * the file has the same {@link Version}, so nothing has to drop it. Its transfer holds no lock: if the blocks go to

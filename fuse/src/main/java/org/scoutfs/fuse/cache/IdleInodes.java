@@ -7,7 +7,8 @@ import java.util.stream.LongStream;
 
 /**
  * A trick: the kernel is asked to give an inode back when half a million newer ones have come, unless it has pages of
- * it. Gain: a walk through ten million files keeps its rate instead of losing half. Measured by {@code bench/files.sh}.
+ * it. Gain: a walk through ten million files keeps its rate instead of losing half. Measured by {@code bench/run
+ * files}.
  *
  * <p>Linux hashes node ids by their low bits mostly, and file handles leave no choice of them ({@code NodeId}). With 24
  * GiB of memory all inodes of a mount share 65,536 chains, which each new inode walks. An idle inode without pages

@@ -15,7 +15,7 @@ import org.scoutfs.libc.CFunction;
  * A trick of {@code only_root}: remembers whether a caller is root with all its rights over files, so that there is
  * nothing to check. Most requests of a mount for root only need to know that, and a system call takes a twentieth of
  * the time of a whole request. So the answer holds for a moment, in which a process that has just given up rights may
- * still use them. Measured by {@code bench/peers.sh}, column {@code exclusive}. One object per reader thread.
+ * still use them. Measured by {@code bench/run peers}, column {@code exclusive}. One object per reader thread.
  */
 final class RootRights {
     private static final CFunction CAPGET = CFunction.ofInt("capget");

@@ -7,7 +7,7 @@ import org.scoutfs.libc.PageMemory;
 
 /**
  * A trick for the large READs and WRITEs of one {@link RingQueue}. Gain: a cold file is read through the page cache 1.2
- * to 1.4 times as fast. Measured by {@code bench/streams.sh --rows read,read-4}.
+ * to 1.4 times as fast. Measured by {@code bench/run streams --rows read,read-4}.
  *
  * <ul>
  *   <li>A caller does not wait for what the kernel reads ahead: it copies the pages before. So the reader of such a

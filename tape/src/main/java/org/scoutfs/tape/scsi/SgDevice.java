@@ -119,7 +119,7 @@ public final class SgDevice implements ScsiDevice {
         if (type != S_IFCHR || ((long) Files.getAttribute(path, "unix:rdev") >> 8 & 0xfff) != SG_MAJOR) {
             throw new FsException(
                     Errno.ENOTTY,
-                    "'" + name + "' is no SCSI generic device (/dev/sgN); 'scoutfs tape status' lists them");
+                    "'" + name + "' is not a SCSI generic device (/dev/sgN); 'scoutfs tape status' lists them");
         }
     }
 

@@ -75,7 +75,7 @@ public final class Selftest {
     public void run(long sizeBytes) throws IOException {
         Identity identity = drive.identity();
         if (identity.type() != Identity.Type.DRIVE) {
-            throw new IOException(drive.name() + " is no tape drive; 'scoutfs tape status' lists the drives");
+            throw new IOException(drive.name() + " is not a tape drive; 'scoutfs tape status' lists the drives");
         }
         report.accept("drive", identity.vendor() + " " + identity.product() + ", firmware " + identity.revision());
         try {

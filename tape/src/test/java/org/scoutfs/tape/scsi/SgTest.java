@@ -25,7 +25,7 @@ class SgTest {
     @Test
     void opensNothingButSgDevices() throws IOException {
         Path file = Files.writeString(dir.resolve("a\nfile"), "kept");
-        assertThatThrownBy(() -> SgDevice.open(file)).hasMessageContaining("a\\x0afile' is no SCSI generic device");
+        assertThatThrownBy(() -> SgDevice.open(file)).hasMessageContaining("a\\x0afile' is not a SCSI generic device");
         assertThatThrownBy(() -> SgDevice.open(dir.resolve("none"))).hasMessageContaining("does not exist");
         assertThat(file).hasContent("kept");
     }

@@ -94,7 +94,7 @@ class SelftestTest {
     @Test
     void refusesAChanger() {
         assertThatThrownBy(() -> run(new SimulatedLibrary(host, Timing.NONE, 1, 1)))
-                .hasMessageContaining("is no tape drive");
+                .hasMessageContaining("is not a tape drive");
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.cli.command.HelpLayout;
 import picocli.CommandLine.Option;
 
 /**
@@ -12,6 +13,7 @@ import picocli.CommandLine.Option;
  */
 public final class S3Options implements StorageOptions {
     @Option(
+            order = HelpLayout.BUCKET,
             names = {"--endpoint", "--endpoint-url"},
             paramLabel = "URL",
             description =
@@ -20,14 +22,19 @@ public final class S3Options implements StorageOptions {
     private @Nullable String endpoint;
 
     @Option(
+            order = HelpLayout.BUCKET,
             names = "--path-style",
             description = "Put the name of the S3 bucket into the path of requests. Default with --endpoint.")
     private boolean pathStyle;
 
-    @Option(names = "--no-path-style", description = "Put the name of the S3 bucket into the host name of requests.")
+    @Option(
+            order = HelpLayout.BUCKET,
+            names = "--no-path-style",
+            description = "Put the name of the S3 bucket into the host name of requests.")
     private boolean hostStyle;
 
     @Option(
+            order = HelpLayout.BUCKET,
             names = "--region",
             paramLabel = "REGION",
             description = "Look for the S3 bucket in this region. Default: AWS_REGION, else the profile's region, else"
@@ -35,6 +42,7 @@ public final class S3Options implements StorageOptions {
     private @Nullable String region;
 
     @Option(
+            order = HelpLayout.BUCKET,
             names = "--profile",
             paramLabel = "PROFILE",
             description =
@@ -43,12 +51,14 @@ public final class S3Options implements StorageOptions {
     private @Nullable String profile;
 
     @Option(
+            order = HelpLayout.BUCKET,
             names = "--ca-bundle",
             paramLabel = "FILE",
             description = "Also trust the CA certificates in this PEM file for S3 servers. Default: AWS_CA_BUNDLE.")
     private @Nullable String caBundle;
 
     @Option(
+            order = HelpLayout.BUCKET,
             names = "--storage-class",
             paramLabel = "CLASS",
             description =
@@ -57,12 +67,14 @@ public final class S3Options implements StorageOptions {
     private @Nullable String storageClass;
 
     @Option(
+            order = HelpLayout.BUCKET,
             names = "--restore-days",
             paramLabel = "DAYS",
             description = "Keep a restored copy of a cold S3 object for this many days. Default: 7.")
     private @Nullable String restoreDays;
 
     @Option(
+            order = HelpLayout.BUCKET,
             names = "--restore-tier",
             paramLabel = "TIER",
             description = "Restore cold S3 objects with this retrieval tier: Expedited, Standard (default) or Bulk.")

@@ -16,7 +16,7 @@ import software.amazon.awssdk.identity.spi.IdentityProviders;
  * Signs uploads without their bodies, as the library already does over TLS. Without TLS, the library would hash each
  * body with SHA-256 for the signature, and the server would do so again. The body stays protected, because the
  * signature covers the header Content-MD5, which the server compares with it. This saves one pass over all contents on
- * each side ({@code bench/far.sh}).
+ * each side ({@code bench/run far}).
  */
 final class UnsignedBodies implements AwsV4AuthScheme, AwsV4HttpSigner {
     private final AwsV4AuthScheme usual = AwsV4AuthScheme.create();

@@ -120,6 +120,6 @@ public final class Barcodes {
     public static String problem(String typed) {
         return CartridgeRecord.isBarcode(typed)
                 ? ""
-                : "'" + ShownText.of(typed) + "' is no barcode: expected up to 32 letters, digits, '-' and '_'";
+                : "'" + ShownText.of(typed) + "' is not a barcode: expected up to 32 letters, digits, '-' and '_'";
     }
 }

@@ -129,7 +129,7 @@ public final class CartridgeCheck {
         }
         CartridgeRecord record = CartridgeRecord.of(label).worsenedTo(State.FULL);
         data.cartridges().put(record);
-        job.print(barcode + ": its record is made anew; it takes no archives until 'scoutfs tape open'");
+        job.print(barcode + ": its record is made anew; it is not written until 'scoutfs tape open'");
         return record;
     }
 

@@ -44,8 +44,8 @@ public final class CartridgeUse {
             job.libraries().writers(job.store()).resetFailures(barcode);
             job.library().retryStuck();
             switch (Cartridges.record(job, barcode).state()) {
-                case OPEN -> job.print(barcode + " is open, and takes archives while it has room");
-                case FULL -> job.print(barcode + " is closed: it is read, and takes no more archives");
+                case OPEN -> job.print(barcode + " is open: it is written until it is full");
+                case FULL -> job.print(barcode + " is closed: it can be read, and is no longer written");
                 case DISABLED ->
                     job.print(barcode + " is disabled: it is not loaded until 'scoutfs tape open' or 'close'");
                 default -> {

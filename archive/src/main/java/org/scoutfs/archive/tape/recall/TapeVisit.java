@@ -243,7 +243,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
                 if (later.problem() != null) {
                     staging.log().count(AgentCount.STAGES_PUT_OFF, 1);
                     staging.log()
-                            .problem("staging of " + staging.volume().name(entry.file.ino()) + " is put off: "
+                            .problem("staging of " + staging.volume().name(entry.file.ino()) + " is postponed: "
                                     + later.problem());
                 }
             }

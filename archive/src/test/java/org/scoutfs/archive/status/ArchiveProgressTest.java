@@ -74,7 +74,7 @@ class ArchiveProgressTest {
 
     @Test
     void emptyPlaceIsNoStore() {
-        assertThatThrownBy(this::agent).isInstanceOf(IOException.class).hasMessageContaining("no archive store");
+        assertThatThrownBy(this::agent).isInstanceOf(IOException.class).hasMessageContaining("not an archive store");
     }
 
     @Test

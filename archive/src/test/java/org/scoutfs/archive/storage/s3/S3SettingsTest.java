@@ -53,11 +53,11 @@ class S3SettingsTest {
         "s3://b/../c, as one",
         "s3://b//c, empty step",
         "s3://b?region, not of the form",
-        "s3://b?colour=red, none of endpoint",
+        "s3://b?colour=red, one of endpoint",
         "s3://b?path-style=yes, true or false",
         "s3://b?endpoint=host:80, not of the form https://",
         "s3://b?restore-days=0, 1 to",
-        "s3://b?restore-tier=soon, 'none of Expedited, Standard, Bulk'"
+        "s3://b?restore-tier=soon, 'one of Expedited, Standard, Bulk'"
     })
     void whatIsWrongIsSaid(String text, String words) {
         assertThatThrownBy(() -> settings(text, Map.of())).hasMessageContaining(words);

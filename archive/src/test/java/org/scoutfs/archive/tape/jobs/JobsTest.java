@@ -127,7 +127,7 @@ class JobsTest {
             bench.agent();
             assertThat(bench.command("dance")).contains("does not know 'dance'");
             assertThat(bench.command("bug")).contains("internal error", "oops");
-            assertThat(bench.command("label", "../x")).contains("no barcode");
+            assertThat(bench.command("label", "../x")).contains("not a barcode");
             assertThat(bench.command("label", "--blank", "many")).contains("refused");
             assertThat(bench.command("echo", "a")).isEqualTo("a");
             assertThat(new JobFiles(bench.place()).report(id).failure()).contains("damaged");

@@ -690,7 +690,7 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is suspect"
-              description: "Run 'scoutfs tape repack'."
+              description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
       - alertname: ScoutfsCartridgeLost
         eval_time: 3m
       - alertname: ScoutfsCartridgeLost
@@ -699,7 +699,7 @@ tests:
           - exp_labels: {severity: critical, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is lost"
-              description: "Run 'scoutfs tape repack'."
+              description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
       - alertname: ScoutfsCartridgesLow
         eval_time: 3m
       - alertname: ScoutfsCartridgesLow

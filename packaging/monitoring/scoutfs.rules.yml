@@ -362,7 +362,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: a cartridge is lost"
-          description: "Run 'scoutfs tape repack'."
+          description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
 
       - alert: ScoutfsTapeUnserved
         expr: max by (store) (scoutfs_tape_agent_up) == 0 and on (store) max by (store) (scoutfs_archive_agent_up) == 1
@@ -412,7 +412,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: a cartridge is suspect"
-          description: "Run 'scoutfs tape repack'."
+          description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
 
       - alert: ScoutfsCartridgesLow
         expr: max by (store) (scoutfs_tape_cartridges_free) == 0

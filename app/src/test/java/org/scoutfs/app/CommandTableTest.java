@@ -53,7 +53,7 @@ class CommandTableTest {
         assertThat(usage.contains("Debugging commands:\n")).isEqualTo(all);
         assertThat(usage.contains("'scoutfs --help --all' shows")).isEqualTo(!all);
         for (CommandTable command : CommandTable.values()) {
-            assertThat(usage.lines().anyMatch(line -> (line + " ").matches(" {1,4}" + command.commandName() + " .*")))
+            assertThat(usage.lines().anyMatch(line -> (line.strip() + " ").startsWith(command.commandName() + " ")))
                     .as(command.commandName())
                     .isEqualTo(all || CommandTable.MAIN.contains(command));
         }

@@ -14,9 +14,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "archive",
         description = {
-            "Copy changed files of a volume into stores, release their space, and stage them again"
-                    + " when programs need them.",
-            "A program that reads, writes or truncates a released file waits until its contents are" + " staged."
+            "Copy changed files into stores, release their space, and stage them when programs need them.",
+            "A program that reads, writes or truncates a released file waits until its contents are staged."
         },
         footer = {
             "",

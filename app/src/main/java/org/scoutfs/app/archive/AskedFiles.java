@@ -180,7 +180,7 @@ final class AskedFiles implements EarlierFiles {
                 return Math.max(offset, piece.offset());
             }
 
-            // The offset is the one that nextData() returned last.
+            // Only the fetched piece is read, because the caller passes the offset that nextData() returned last.
             @Override
             public long read(long offset, MemorySegment to) {
                 long from = offset - piece.offset();

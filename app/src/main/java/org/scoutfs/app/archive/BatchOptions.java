@@ -41,9 +41,9 @@ public final class BatchOptions {
     }
 
     /**
-     * Checks the options, and returns them together with a device.
+     * Checks the options, and returns them as settings of a tape store.
      *
-     * @param device null if the user has named none
+     * @param device the changer or drive; null if the user has named none
      */
     public Attachment with(@Nullable String device) {
         if (batchBytes != null && (batchBytes < MIN_BYTES || batchBytes > MAX_BYTES)) {

@@ -69,7 +69,7 @@ final class DeletedCommand extends ListingCommand {
                 remark(earlier);
             }
         } catch (FsException e) {
-            // ENOTTY is replaced, because it would add the advice to use cp.
+            // ENOTTY becomes EOPNOTSUPP, because the message for ENOTTY advises using cp, which does not help here.
             Errno errno = e.errno() == Errno.ENOTTY ? Errno.EOPNOTSUPP : e.errno();
             throw new FsException(errno, "'" + directory + "': " + Reason.of(e));
         } catch (IOException e) {

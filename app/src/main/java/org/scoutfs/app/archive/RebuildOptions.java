@@ -76,7 +76,7 @@ public final class RebuildOptions {
      * Rebuilds the given stores from their cartridges.
      *
      * @param device null for the only library of this host
-     * @param again passed on to {@link Scope}
+     * @param again whether to also read the labels and ends of cartridges that are already known
      */
     public void rebuild(CommandLine command, StoreOptions stores, @Nullable String device, boolean again, Host host)
             throws FsException, IOException, InterruptedException {

@@ -280,7 +280,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             if (path == null || into == null) {
                 return restoreVolume(host, opened, Catalogs.of(opened, this::remark));
             }
-            // A store that was not named may belong to another volume, and hold that volume's states.
+            // If stores were named, only the catalogs of their volumes are used, because another store may hold the
+            // states of another volume.
             Catalogs catalogs =
                     Catalogs.of(opened, store -> fsids.isEmpty() || fsids.contains(store.fsid()), this::remark);
             try (OwnFetcher _ = opened.all().stream().anyMatch(TapeStores::isTapeStore)
@@ -369,8 +370,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         log.plain(
                 made.former.isSecure()
                         ? "the new volume is secure, with a new secret"
-                        : "the new volume is open to any host that reaches it, as the former was at that time:"
-                                + " 'scoutfs secure' changes that");
+                        : "the new volume is open: like the former one at that time, it does not authenticate hosts;"
+                                + " 'scoutfs secure on' changes that");
         log.plain(summary(made.result));
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);

@@ -105,8 +105,10 @@ public final class StageCommand extends FilesCommand {
                     store.staged().times().saveForCommand();
                 }
             } catch (IOException e) {
-                log.problem("the staged files may be released again soon, since " + store.location()
-                        + " cannot be written: " + Reason.of(e));
+                log.problem(
+                        "the agents may release the staged files again soon, since the time of their staging cannot be"
+                                + " saved in "
+                                + store.location() + ": " + Reason.of(e));
             }
         }
     }

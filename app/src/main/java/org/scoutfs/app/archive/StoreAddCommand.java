@@ -129,7 +129,8 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             ArchiveTarget.requireOutside(stores.volume(), directory);
         }
         if (store.recordName().equals(ArchiveStore.RECORD)) {
-            // Opening all stores together refuses a second store of store version 1 or 2.
+            // The stores are opened only as a check: that fails if this would be the volume's second store of store
+            // version 1 or 2.
             stores.open(with(settings, store.id(), store.location(), 0)).close();
         }
     }
@@ -163,7 +164,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 try {
                     return NameText.of(part.toRealPath().resolve(part.relativize(whole)));
                 } catch (IOException e) {
-                    // That part does not exist yet.
+                    // This directory does not exist yet, so its parent is tried.
                 }
             }
         }

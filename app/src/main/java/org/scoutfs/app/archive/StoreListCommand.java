@@ -77,8 +77,8 @@ final class StoreListCommand extends ListingCommand {
     }
 
     /**
-     * Adds the files whose contents are only in stores that are no longer used. Returns false if the volume has no such
-     * stores.
+     * Adds to the output the files whose contents are only in stores that are no longer used. Returns false if the
+     * volume has no such stores.
      */
     static boolean addStranded(Volume volume, ArchiveSettings settings, NamedValues values) throws FsException {
         StrandedFiles found = StrandedFiles.read(volume, settings);

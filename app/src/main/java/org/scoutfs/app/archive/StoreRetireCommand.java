@@ -70,7 +70,8 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
             ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
             try (StoreSet opened = stores.open(settings)) {
                 if (known.state() == KnownStore.State.RETIRED) {
-                    // The previous run may have been interrupted before it took the store away from the volume.
+                    // The volume's ownership of the store is ended again, because the previous run may have been
+                    // interrupted before that step.
                     ArchiveStore retired = opened.store(known.id());
                     if (retired != null) {
                         Handover.takeFromVolume(stores.volume(), retired);

@@ -64,7 +64,7 @@ public final class StoresOrVolume {
         try (Volume _ = new MountedVolume(path)) {
             defaultVolume = path;
         } catch (FsException e) {
-            // The path is on another file system.
+            // The path is on another file system, so the default volume stays as it is.
         }
     }
 

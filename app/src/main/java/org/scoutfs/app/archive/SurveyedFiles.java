@@ -57,7 +57,9 @@ final class SurveyedFiles {
         }
     }
 
-    /** Returns whether anything is mounted below a directory. A survey would silently skip such mounts. */
+    /**
+     * Returns whether anything is mounted below a directory. The mount's bulk listing would silently skip such mounts.
+     */
     private static boolean hasMountsBelow(Path top) throws IOException {
         return MountTable.read().entries().stream()
                 .anyMatch(mount ->

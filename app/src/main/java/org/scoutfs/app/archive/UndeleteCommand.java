@@ -153,7 +153,7 @@ final class UndeleteCommand extends RestoringCommand {
             if (e.errno() == Errno.ENXIO) {
                 throw e;
             }
-            // ENOTTY is replaced, because it would add the advice to use cp.
+            // ENOTTY becomes EOPNOTSUPP, because the message for ENOTTY advises using cp, which does not help here.
             Errno errno = e.errno() == Errno.ENOTTY ? Errno.EOPNOTSUPP : e.errno();
             failed(given, errno, Reason.of(e).equals(e.errno().text()) ? "" : Reason.of(e));
         } catch (IOException e) {
@@ -230,7 +230,7 @@ final class UndeleteCommand extends RestoringCommand {
                 return !isStopped();
             });
         } catch (FsException | IOException e) {
-            // An older agent cannot list deleted files.
+            // The lookup fails with an older agent, which cannot list deleted files, so only general advice is printed.
             remark("for files that were removed from '" + path + "' earlier, use --at; 'scoutfs archive log' shows when"
                     + " it has changed");
             return;
@@ -287,8 +287,8 @@ final class UndeleteCommand extends RestoringCommand {
                 }
             }
         } catch (FsException | IOException e) {
-            // The directory could not be created, or belongs to another user. A later run then needs --at to get a
-            // later state.
+            // The failure is ignored: the directory could not be created, or belongs to another user. If the attribute
+            // stays, a later run needs --at to get a later state.
         }
     }
 

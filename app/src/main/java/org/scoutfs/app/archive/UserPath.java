@@ -206,7 +206,10 @@ final class UserPath {
                         + "; for what it had earlier, ask the administrator";
     }
 
-    /** Appends the remark from {@link #earlierHistory}, if any, to a message about a missing file. */
+    /**
+     * Appends to a message about a missing file the remark that the archive has states from before a restore or repair,
+     * if it has any.
+     */
     String withEarlierHistory(String message, AgentQuestions questions) {
         String remark = earlierHistory(questions);
         return remark.isEmpty() ? message : message + " (" + remark + ")";

@@ -129,7 +129,10 @@ final class VerifyReport {
         return round.counts().copies() + round.counts().cold() + round.counts().damaged();
     }
 
-    /** Adds the file whose copy has gone unread longest, which is the next one that the round will read. */
+    /**
+     * Adds to the report the file whose copy has gone unread longest, which is the next one that scheduled verification
+     * will read.
+     */
     private void addOldest(NamedValues values, SeqEntry next) throws FsException, IOException {
         for (long ino : new ChangeIndex(volume, next, MAX_NEXT_FILES).nextInos()) {
             ArchiveRecord record = record(ino);

@@ -141,8 +141,8 @@ public enum Alert {
     CARTRIDGE_LOST(
             Severity.CRITICAL,
             "a cartridge is {lost}",
-            "{run 'scoutfs tape repack'}",
-            "Its files lack a copy until a repack has made them all anew. One that a rebuild has not seen counts too."),
+            "{run 'scoutfs tape repack -p MOUNT BARCODE'}",
+            "Its files lack a copy until a repack has recreated them all. One that a rebuild has not seen counts too."),
     RELEASES_REFUSED(
             Severity.WARNING,
             "files that are due are not released",
@@ -302,7 +302,7 @@ public enum Alert {
     CARTRIDGE_SUSPECT(
             Severity.WARNING,
             "a cartridge is suspect",
-            "run 'scoutfs tape repack'",
+            "run 'scoutfs tape repack -p MOUNT BARCODE'",
             "A read has failed, or its record is damaged. No file is released by a copy on it."),
     CARTRIDGES_LOW(
             Severity.WARNING,

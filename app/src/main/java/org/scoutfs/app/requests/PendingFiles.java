@@ -45,8 +45,8 @@ final class PendingFiles implements UserFiles.Visitor {
     private final Deque<String> paths = new ArrayDeque<>();
 
     /**
-     * The files that were seen once with neither a request nor its result. They are polled again, because blocks are
-     * read before marks, so this may be a race.
+     * The files that one poll found neither requested nor in the requested state. They are polled again, because a poll
+     * reads a file's blocks before its marks, so the agent may have finished in between.
      */
     private final Set<String> doubtful = new HashSet<>();
 
@@ -116,7 +116,7 @@ final class PendingFiles implements UserFiles.Visitor {
         String reason;
         try (IoctlFile file = IoctlFile.open(path, OpenFlags.O_RDONLY | OpenFlags.O_NONBLOCK)) {
             Explanation next = Explanation.decode(new AgentQuestions(clock).ask(file, Explainer.KIND, new byte[0]));
-            // A file may have been released since the last poll.
+            // Nothing is printed if the next step has a time, or if the file has been released since the last poll.
             if (next.whenSeconds() != 0 || next.reason().equals(Explanation.OFFLINE)) {
                 return;
             }

@@ -36,7 +36,10 @@ public final class RequestOptions {
             description = "Cancel your requests for these files. Root cancels the requests of all users.")
     private boolean cancel;
 
-    /** Rejects the options for requests, in a command that works on the stores itself. */
+    /**
+     * Rejects options such as {@code --no-wait}, which apply only to requests to the agent, in a command that works on
+     * the stores itself.
+     */
     public void requireNone(CommandLine command) {
         for (String name : NAMES) {
             if (command.getParseResult().hasMatchedOption(name)) {

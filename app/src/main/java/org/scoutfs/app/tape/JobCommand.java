@@ -34,9 +34,13 @@ abstract class JobCommand extends CommandWithHelp implements Callable<Integer> {
         try (Host host = Host.system();
                 ArchiveStore opened = store.openTape(host)) {
             new JobTerminal(commandLine()).run(host, List.of(opened), null, kind(), arguments);
+            after(opened, host);
         }
         return 0;
     }
+
+    /** Is called when the job has succeeded, while the store is still open. */
+    void after(ArchiveStore store, Host host) throws IOException, InterruptedException {}
 
     final List<String> barcodes(List<String> typed) {
         for (String barcode : typed) {

@@ -116,7 +116,7 @@ public final class Agent {
             try {
                 return opener.open(options.path());
             } catch (FsException e) {
-                // The volume is not mounted again yet.
+                // The volume is not mounted again yet, so keep polling.
             }
         }
     }
@@ -158,8 +158,8 @@ public final class Agent {
     }
 
     /**
-     * Closes the stores. After a renewal, this waits in the background for threads that still run, because they need
-     * their store to unlock it.
+     * Closes the stores. If a new session follows at once, this first waits in the background for threads that still
+     * run, because they need their store to unlock it.
      */
     private void close(StoreSet set, SessionThreads threads) throws InterruptedException {
         if (!threads.isRenewed() || threads.join(0)) {

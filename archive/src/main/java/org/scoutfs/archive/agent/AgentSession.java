@@ -58,7 +58,7 @@ final class AgentSession implements AutoCloseable {
     /** After a stop request, a store that makes no progress for this long is skipped, unless it is the only store. */
     private static final long LAST_HANG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Replaces {@link #LAST_HANG_NANOS} as the limit for a hanging store when the session ends only to be renewed. */
+    /** How long a store that makes no progress is waited for when the session ends only so that a new one can begin. */
     private static final long RENEWAL_HANG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ArchiveContext context;
@@ -96,8 +96,8 @@ final class AgentSession implements AutoCloseable {
     private final Map<ArchiveStore, StoreReport> reports = new LinkedHashMap<>();
 
     /**
-     * The sum of {@link StoreWork#term} over all stores when this agent last released. A change means that another
-     * agent may have worked in between.
+     * How often this agent had taken over a store ({@link StoreWork#term}), summed over all stores, when it last
+     * released. A change means that another agent may have worked in between.
      */
     private long releasedTerms;
 
@@ -200,7 +200,7 @@ final class AgentSession implements AutoCloseable {
         if (!threads.isOrderly()) {
             return false;
         }
-        // A renewal skips these steps, because the next session continues at once and programs wait for it.
+        // Skip the last catalog states and statuses if a new session follows at once, because programs wait for it.
         if (!threads.isRenewed()) {
             saveLastStates();
             withEachReport(StoreReport::save);
@@ -372,7 +372,7 @@ final class AgentSession implements AutoCloseable {
             throw e;
         }
         while (!tasks.isEmpty() && !threads.isEnding() && stranded.step()) {
-            // Each step searches a batch of files.
+            // Each step searches a batch of files for contents that are only in unusable stores.
         }
         boolean staged = recalls.runOnce();
         archived &= run.saveStatesOnDevices();

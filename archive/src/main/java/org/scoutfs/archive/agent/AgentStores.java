@@ -31,11 +31,15 @@ public final class AgentStores {
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * Replaces {@link #OPEN_NANOS} for an agent that runs as a service, because programs may be waiting to read files.
+     * How long an agent that runs as a service waits for the other stores once one is open. It is shorter than
+     * {@link #OPEN_NANOS}, because programs may be waiting to read files.
      */
     private static final long SERVICE_OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Replaces {@link #OPEN_NANOS} between two sessions, while programs wait for the next one. */
+    /**
+     * How long the agent waits between two sessions for the other stores once one is open. It is short, because
+     * programs wait for the next session.
+     */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The delay before the first retry of a missing store. It is short, because the store may only have been slow. */

@@ -51,7 +51,9 @@ final class CatalogWork implements AutoCloseable {
 
     private final StateListener listener;
 
-    /** Whether the next state must be written in full, without depending on any earlier segment. */
+    /**
+     * Whether the next state must be written in full, without depending on any earlier segment (file) of the catalog.
+     */
     private volatile boolean rebuild;
 
     private long nextRebuildPollNanos;

@@ -22,9 +22,10 @@ import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;
 
 /**
- * Keeps the {@link SpaceOffer} of the volume up to date. The agent that releases creates and withdraws the offer. While
- * programs wait for space, each agent that is making room raises the offer's progress counter, and an agent that knows
- * why no room can be made sets its obstacle. Not thread-safe.
+ * Keeps the volume's {@link SpaceOffer}, the mark that makes writers wait for space, up to date. The agent that
+ * releases creates and withdraws the offer. While programs wait for space, each agent that is making room raises the
+ * offer's progress counter, and an agent that knows why no room can be made writes that reason into the offer. Not
+ * thread-safe.
  */
 final class OfferKeeper {
     private static final long MAX_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -54,25 +55,34 @@ final class OfferKeeper {
 
     private long progress;
 
-    /** The last time at which the offer's progress rose, or at which no program was waiting. */
+    /**
+     * The last time at which the progress counter of the {@link SpaceOffer} rose, or at which no program was waiting
+     * for space.
+     */
     private long progressNanos;
 
     /** The last time at which this agent did work that makes room, or at which no program was waiting. */
     private long workNanos;
 
-    /** Whether this agent has done work that makes room since the offer's progress last rose. */
+    /**
+     * Whether this agent has done work that makes room since the progress counter of the {@link SpaceOffer} last rose.
+     */
     private boolean worked;
 
     private long releasedBytes;
 
     /**
-     * The id of the store whose failure this agent last reported as the obstacle. {@code blame} is the reported text.
+     * The id of the store whose failure this agent last reported as the reason why no room can be made. {@code blame}
+     * is the reported text.
      */
     private long blamedStore;
 
     private String blame = "";
 
-    /** The seq at which the index of changes ends. {@code stableNanos} is the time at which it was first seen. */
+    /**
+     * The seq at which the index of changes ended at the last check. {@code stableNanos} is when that seq was first
+     * seen. Both serve to detect a stuck index.
+     */
     private long stableSeq;
 
     private long stableNanos;
@@ -104,12 +114,18 @@ final class OfferKeeper {
                 store -> archivers.put(store, marks.archiverOf(store.store().id())));
     }
 
-    /** Whether this agent has just become the one that releases. */
+    /**
+     * Whether the {@link SpaceOffer} has to be updated at once, because this agent has just become the one that
+     * releases.
+     */
     boolean isDue() {
         return !led && leads.getAsBoolean();
     }
 
-    /** Creates, updates or withdraws the offer as needed. Returns whether the volume has an offer afterwards. */
+    /**
+     * Creates, updates or withdraws the offer to make room on the data device, as needed. Returns whether the volume
+     * has an offer afterwards.
+     */
     boolean updateOffer(@Nullable SpaceOffer present) throws FsException {
         boolean leader = leads.getAsBoolean();
         boolean begins = leader && !led;
@@ -189,7 +205,7 @@ final class OfferKeeper {
                                 && store.work().archiver().isMakingRoom());
     }
 
-    /** Whether the work stands still only until the cluster has recovered from the death of a host or an agent. */
+    /** Whether making room stands still only until the cluster has recovered from the death of a host or an agent. */
     private boolean awaitsRecovery() throws FsException {
         if (clock.nanoTime() - workNanos >= RECOVERY_NANOS) {
             return false;

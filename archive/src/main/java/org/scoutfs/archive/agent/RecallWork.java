@@ -189,7 +189,7 @@ final class RecallWork implements AutoCloseable {
             try {
                 lockedByOther = stores.callBriefly(store, store::isLocked);
             } catch (IOException e) {
-                // Serve the requests anyway, because other stores may work.
+                // The lock cannot be checked. Serve the stage requests anyway, because other stores may work.
                 lockedByOther = false;
             }
             lockKnownUntilNanos =

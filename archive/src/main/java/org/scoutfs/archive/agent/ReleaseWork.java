@@ -110,7 +110,8 @@ final class ReleaseWork {
      * @return whether the review found files that now have to be copied into a store
      */
     boolean review() throws FsException {
-        // A review takes cluster locks from writing hosts, so it runs early only if no candidates are left.
+        // A review of marks takes cluster locks from writing hosts, so it runs early only if programs wait for space
+        // and no files to release are left.
         boolean needed = pressure.isUrgent() && fellShort;
         if (indexed == null || !options.once() && !indexed.review.isBehind() && !needed && !isDue(nextReviewNanos)) {
             return false;
@@ -119,7 +120,10 @@ final class ReleaseWork {
         return indexed.review.reviewChanges();
     }
 
-    /** Drops the review's progress in memory, because another agent may be the one that releases. */
+    /**
+     * Drops the unsaved progress of the review of files' marks, because another agent may be the one that releases and
+     * reviews.
+     */
     void standBy() {
         if (indexed != null) {
             indexed.review.reset();

@@ -27,7 +27,7 @@ final class ReviewWork {
     private final BooleanSupplier stop;
     private final Pressure pressure;
 
-    /** The running review. If it is null, the next review continues from the saved position. */
+    /** The running review of files' marks. If it is null, the next review continues from the saved position. */
     private @Nullable Reviewer reviewer;
 
     private volatile boolean behind;
@@ -59,7 +59,8 @@ final class ReviewWork {
             more = running.step();
         } while (more && shouldContinue(start));
         while (shouldContinue(start) && !pressure.isUrgent() && running.count()) {
-            // Counting makes no room, so it gets only the rest of the turn.
+            // Adding files to the content totals frees no space, so it gets only the time that the review has left
+            // over.
         }
         if (options.once()) {
             running.save();
@@ -90,7 +91,7 @@ final class ReviewWork {
         }
     }
 
-    /** Drops the running review, because another agent may have reviewed meanwhile. */
+    /** Drops the running review of files' marks, because another agent may have reviewed meanwhile. */
     void reset() {
         reviewer = null;
         behind = false;

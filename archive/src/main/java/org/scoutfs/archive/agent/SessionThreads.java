@@ -66,7 +66,10 @@ public final class SessionThreads {
         return closed || ended || renewed || signal.isStopped();
     }
 
-    /** Whether the session is free of fatal failures, so that it ends only for a stop request or a renewal. */
+    /**
+     * Whether the session is free of fatal failures, so that it ends only for a stop request or to make way for a new
+     * session.
+     */
     boolean isOrderly() {
         return !ended;
     }

@@ -108,7 +108,8 @@ final class SingleRun {
         step(all, store -> {
             boolean indexed = awaitIndex(store);
             if (devices.has(store.store()) && options.catalogMs() > 0) {
-                // Write a state first, because each medium that fills up in this run needs one.
+                // Write a state of the catalog before copying, because each cartridge that fills up in this run needs
+                // one.
                 store.catalog().addState(() -> {}, threads::isEnding);
             }
             left.put(store, store.pass(true));

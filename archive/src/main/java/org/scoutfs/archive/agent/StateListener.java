@@ -8,7 +8,7 @@ public interface StateListener {
     /** The listener for a store that does not copy its catalog anywhere. */
     StateListener NONE = new StateListener() {};
 
-    /** Returns the number of records that were set on files so far. */
+    /** Returns a counter that grows each time that files have got the records of their copies in this store. */
     default long records() {
         return 0;
     }
@@ -16,7 +16,7 @@ public interface StateListener {
     /**
      * Is called each time that the catalog is up to date, with its latest state.
      *
-     * @param recordsBefore the result of {@link #records} just before the volume was read
+     * @param recordsBefore the value of the {@link #records} counter just before the volume was read
      */
     default void latestIs(@Nullable CatalogState state, long recordsBefore) {}
 

@@ -98,7 +98,8 @@ final class StoreReport {
             String essence = archives + (own == null ? "" : own.seq() + " " + own.unarchivedFiles()) + rest
                     + store.links().up().movedBytes() + " "
                     + store.links().down().movedBytes();
-            // Rates that only decay are no reason to write.
+            // The transfer rates are not part of the comparison, so that rates that only decay cause no write of the
+            // status.
             Rates rates = new Rates(archiving.sample(), staging.sample());
             String traffic = Rates.trafficLines(sending.sample(), receiving.sample());
             if (!essence.equals(saved) || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {

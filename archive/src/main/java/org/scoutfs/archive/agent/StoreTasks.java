@@ -49,8 +49,8 @@ final class StoreTasks {
     private final ReentrantLock passLock = new ReentrantLock();
 
     /**
-     * The number of times that a catalog has asked for a pass that completes the packs. {@code flushesDone} counts the
-     * requests that are served.
+     * The number of times that a catalog has asked the archiver to complete its open packs. {@code flushesDone} counts
+     * the requests that are served.
      */
     private final AtomicLong flushesAsked = new AtomicLong();
 

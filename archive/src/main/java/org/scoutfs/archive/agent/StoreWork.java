@@ -50,10 +50,10 @@ final class StoreWork implements AutoCloseable {
 
     private volatile ObjectStorage.@Nullable Held lock;
 
-    /** Whether another process had the lock at the last attempt. */
+    /** Whether another process had the store's lock when this agent last tried to get it. */
     private volatile boolean lockedOut;
 
-    /** Whether this agent has tried at least once to get the lock. */
+    /** Whether this agent has tried at least once to get the store's lock. */
     private volatile boolean tried;
 
     private final AtomicLong term = new AtomicLong();
@@ -212,7 +212,8 @@ final class StoreWork implements AutoCloseable {
         boolean review = clock.nanoTime() - nextReviewNanos >= 0;
         if (failing || review || !store.storage().isRemote()) {
             checkOwner();
-            // Not for a retiring store: retire removes the position a moment before it changes the owner.
+            // Do not check the saved position of a retiring store: retire removes it a moment before it changes the
+            // store's owner.
             if (!stores.isRetiring(store)) {
                 history.checkPosition();
             }
@@ -229,7 +230,8 @@ final class StoreWork implements AutoCloseable {
             nextCleanNanos = clock.nanoTime() + CLEAN_NANOS;
             clean();
         }
-        // A retiring store keeps its position, so that archiving continues there if retiring is cancelled.
+        // Skip a retiring store. It keeps its position in the index of changes, so that archiving continues there if
+        // retiring is cancelled.
         return stores.isRetiring(store) ? 0 : archiver.pass(flush);
     }
 

@@ -95,7 +95,9 @@ final class UnsavedFiles {
         return List.copyOf(changed);
     }
 
-    /** Adds interim copies to the state for names whose files are replaced all the time. */
+    /**
+     * Adds interim copies to the catalog's new state for file names whose files are replaced too often to be archived.
+     */
     void saveBusyNames(CatalogKeeper state) throws FsException, IOException {
         names.stopWatching(filled);
         if (withoutCopy.isEmpty()) {

@@ -66,7 +66,8 @@ public final class AnswerService {
                 if (IoctlFile.UNKNOWN.contains(e.errno())) {
                     return;
                 }
-                // Either the daemon is restarting, or the mount has gone, which ends the session anyway.
+                // Keep polling: either the daemon is restarting, or the mount has gone, which ends the agent's session
+                // anyway.
             } catch (IOException e) {
                 problems.accept("cannot read a user's question: " + Reason.of(e));
             } catch (RejectedExecutionException e) {
@@ -131,7 +132,7 @@ public final class AnswerService {
         } catch (Refusal e) {
             return failure(e.errno(), String.valueOf(e.getMessage()));
         } catch (FsException | IOException | RuntimeException e) {
-            // A user's question must never end the agent.
+            // Report the failure and answer with an error, because a user's question must never end the agent.
             problems.accept(
                     "cannot answer a question of user " + Integer.toUnsignedString(asker.uid()) + ": " + Reason.of(e));
             return failure(Errno.EIO, "the archive agent cannot answer; its log has the reason: ask the administrator");

@@ -89,7 +89,7 @@ public final class Catalog {
     }
 
     private static boolean isSameHistory(@Nullable StoreHistory history, CatalogState before, CatalogState next) {
-        // Older versions of ScoutFS recorded no histories. For their states, only a falling seq shows a new one.
+        // Older versions of ScoutFS recorded no histories, so a falling seq also counts as the start of a new history.
         boolean wentBack = before.number() != next.number() && Long.compareUnsigned(next.seq(), before.seq()) < 0;
         return !wentBack
                 && (history == null
@@ -139,8 +139,8 @@ public final class Catalog {
     }
 
     /**
-     * Publishes a state again like {@link #republish}, but keeps its original time, because it may be older than the
-     * volume.
+     * Publishes an existing state again as the latest, like {@link #republish}, but keeps its original time. The state
+     * may lag behind the volume, and must not seem newer than that of another store.
      */
     public CatalogState republishWithItsTime(CatalogState state) throws IOException {
         return states.republish(state, state.unixSeconds());

@@ -48,7 +48,10 @@ public final class CatalogKeeper implements AutoCloseable {
     private @Nullable CatalogUpdate open;
     private @Nullable CatalogRecord superBlock;
 
-    /** The root directory of the latest state, encoded without the fields that change when a mark is set. */
+    /**
+     * The root directory of the latest state, encoded without the fields that change when a mark is set. Comparing it
+     * shows whether the root has changed in any other way.
+     */
     private byte[] rootEssence = new byte[0];
 
     private int firstState;
@@ -186,8 +189,8 @@ public final class CatalogKeeper implements AutoCloseable {
         try {
             CatalogLookup lookup = catalog.lookup(base);
             CatalogInode before = lookup.inode(ROOT);
-            // Each read of the volume returns this record. Remember it, or each start of an agent would publish a
-            // state.
+            // Each read of the volume returns the record of the quota rules. Remember it as unchanged, or each start of
+            // an agent would publish a state.
             CatalogRecord rules = lookup.record(0, Kind.VOLUME, 1);
             if (rules != null) {
                 boolean _ = digests.isSame(rules);
@@ -243,7 +246,8 @@ public final class CatalogKeeper implements AutoCloseable {
                 && digests.isSame(record)) {
             same++;
         } else {
-            // Always add an empty run of entries: a merge may have dropped it, and it may be needed again.
+            // A record of directory entries that is empty is added even if unchanged: a merge may have dropped it, and
+            // it may be needed again.
             update.add(record);
             records++;
             changed |= record.ino() != ROOT;

@@ -88,8 +88,8 @@ public final class CatalogPruner {
     }
 
     /**
-     * Returns the state that was published before the volume was read for the latest state, or null. States from merges
-     * repeat a seq, so the first state with that seq is taken.
+     * Returns the state that precedes the latest read of the volume: the one with the last seq below that of the latest
+     * state, or null. Merges publish states that repeat a seq, so the first state with that seq is taken.
      */
     private LatestState.@Nullable Previous previous(List<Retention.Stored> all, int firstState) throws IOException {
         Retention.Stored found = null;

@@ -46,7 +46,8 @@ public final class CatalogUpdate implements AutoCloseable {
     }
 
     /**
-     * Publishes like {@link #publish(long, long)}, but on top of another state that has the same records as the base.
+     * Publishes the added records as a new state, on top of {@code on} instead of the base state. Both must have the
+     * same records.
      */
     CatalogState publish(@Nullable CatalogState on, long seq, long unixSeconds) throws FsException, IOException {
         return catalog.publish(on, records, seq, unixSeconds);

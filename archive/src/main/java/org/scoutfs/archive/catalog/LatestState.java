@@ -19,7 +19,8 @@ public final class LatestState {
     private @Nullable CatalogLookup previous;
 
     /**
-     * The state that was published before the volume was read for the latest one.
+     * The state before the latest one. It was published before the volume was read for the latest one, so its time is a
+     * lower bound for that read.
      *
      * @param storedSeconds when it was written, by the clock of the store
      */
@@ -35,7 +36,8 @@ public final class LatestState {
         this.existing = existing;
         this.lookup = new CatalogLookup(segments, readers);
         this.previous = previous == null ? null : new CatalogLookup(previous.segments, readers);
-        // The agent's clock may be ahead, and the store gets a state some time after the volume was read.
+        // Take the earlier of the two times: the agent's clock may be ahead, and the store gets a state some time after
+        // the volume was read.
         long read = Math.min(state.unixSeconds(), stored.storedSeconds());
         this.readAfterSeconds =
                 Math.max(read - Retention.HOUR, previous == null ? 0 : Math.min(read, previous.storedSeconds));

@@ -37,9 +37,9 @@ public final class PathHistory {
         boolean test(long ino, CatalogInode inode) throws IOException;
     }
 
-    /** Defines the path, and which of its details the caller may see. */
+    /** Defines the path whose changes are searched for, and which of its details the caller may see. */
     public interface View {
-        /** Returns the number of directory entries between the root and the end of the path. */
+        /** Returns the number of components of the path, counted from the root. */
         int length();
 
         /** Returns the entries of the path that exist in a state, starting at the root. */
@@ -55,7 +55,7 @@ public final class PathHistory {
             return true;
         }
 
-        /** Returns the part of an inode that a {@link Moment} may show. */
+        /** Returns an inode reduced to the details that the caller may see in a {@link Moment}. */
         default CatalogInode shown(CatalogInode inode) {
             return inode;
         }
@@ -238,7 +238,8 @@ public final class PathHistory {
     }
 
     /**
-     * Searches between two states for the last one with a wanted inode. Returns null if there is none.
+     * Searches between two states for the last one in which the path leads to an inode that {@code wanted} accepts.
+     * Returns null if there is none.
      *
      * @param after the path in the state at index {@code to}, which is known not to match
      */

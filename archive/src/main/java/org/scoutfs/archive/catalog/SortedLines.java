@@ -168,7 +168,8 @@ public final class SortedLines implements AutoCloseable {
         /** Skips the lines that sort before a prefix, and returns whether the next line begins with it. */
         public boolean seek(String prefix) throws IOException {
             if (prefix.compareTo(sought) < 0) {
-                // Fail rather than answer "no" wrongly, which would make the caller delete contents.
+                // The cursor cannot go back. Fail rather than wrongly report that no line has the prefix, which would
+                // make the caller delete contents.
                 throw new IllegalStateException("cannot seek backwards from '" + sought + "' to '" + prefix + "'");
             }
             sought = prefix;

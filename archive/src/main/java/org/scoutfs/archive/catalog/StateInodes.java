@@ -94,7 +94,10 @@ final class StateInodes {
         return record == null ? null : CatalogInode.decode(record.value());
     }
 
-    /** Returns the ranges of the parts that hold a directory's entries; none if the inode is not a directory. */
+    /**
+     * Returns the part numbers of the catalog records that hold a directory's entries, as ranges; none if the inode is
+     * not a directory.
+     */
     private static List<CatalogInode.Run> parts(@Nullable CatalogInode inode) {
         return inode == null
                         || inode.runs() == null
@@ -125,8 +128,8 @@ final class StateInodes {
                 return;
             }
             if (key.kind() == Kind.INODE) {
-                // Also read the parts that the later state lacks: a part that has lost all its entries need not be in
-                // any segment.
+                // For a directory, also read the records of entries that the later state lacks: a record that has lost
+                // all its entries need not be in any segment.
                 readInode(ino, inode, parts(inode).isEmpty() ? List.of() : parts(inode(later, ino)));
             } else if (contains(parts(inode), key.part())) {
                 readEntries(ino, key.part());

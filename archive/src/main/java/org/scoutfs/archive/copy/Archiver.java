@@ -76,7 +76,9 @@ public final class Archiver implements AutoCloseable {
     /** The files that the catalog has found without a copy, and that the next pass checks. */
     private final Queue<Long> hints = new ConcurrentLinkedQueue<>();
 
-    /** The progress in the index. If it is null, the next pass continues from the saved position. */
+    /**
+     * The archiver's progress in the index of changes. If it is null, the next pass continues from the saved position.
+     */
     private @Nullable Cursor cursor;
 
     private volatile boolean behind;
@@ -243,7 +245,10 @@ public final class Archiver implements AutoCloseable {
         return behind && cursor != null;
     }
 
-    /** Whether other hosts have returned files, which the next pass has to process. Thread-safe. */
+    /**
+     * Whether other hosts have handed back files that they had taken over to copy, so that a pass has to process them.
+     * Thread-safe.
+     */
     public boolean isDue() {
         return writer.isDue();
     }
@@ -331,7 +336,10 @@ public final class Archiver implements AutoCloseable {
         at.done = batch.getLast();
     }
 
-    /** Processes the next batch of the skipped range, if its rescan is due. Returns whether the rescan continues. */
+    /**
+     * Retries the next batch of the failed files that did not fit into the retry list, if their rescan is due. Returns
+     * whether the rescan continues.
+     */
     private boolean rescan(Cursor at) throws FsException, IOException, InterruptedException {
         if (!at.skipped.isDue()) {
             return false;
@@ -405,8 +413,8 @@ public final class Archiver implements AutoCloseable {
             case IN_FLIGHT, STOPPED -> pending.retryIn(ino, 0);
             case CHANGED, INTERIM -> {
                 files.clearTroubles(ino);
-                // Retry it explicitly: its change was skipped while the writer had it, and the position may be past
-                // that.
+                // Retry the file explicitly: its change was skipped while it was being copied, and the position in the
+                // index may be past that change.
                 settling.changed(ino, result.outcome() == Outcome.INTERIM);
                 if (pending.contains(ino) || pending.size() < PendingFiles.MAX_FILES) {
                     pending.retryIn(ino, CHANGED_NANOS);

@@ -22,7 +22,10 @@ import org.scoutfs.error.FsException;
 public final class BatchCopies {
     private BatchCopies() {}
 
-    /** Describes the files of a writer to its {@link SharedQueue}. */
+    /**
+     * Describes the files that a {@link StoreWriter} has to copy to the {@link SharedQueue} that shares them with other
+     * hosts.
+     */
     record Items(StoreSet stores, Runnable wake) implements SharedQueue.Items<StoreWriter.Item> {
         @Override
         public Batch.Entry entry(StoreWriter.Item file) {

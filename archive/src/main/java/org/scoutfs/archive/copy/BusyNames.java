@@ -72,8 +72,8 @@ public final class BusyNames {
     }
 
     /**
-     * Notes that a state is about to include a file without any copy, and saves an interim copy if the file's name is
-     * busy.
+     * Notes that a state is about to include a file without any copy, and saves an interim copy if the file under that
+     * name keeps being replaced.
      *
      * @return the inode with the record of its interim copy; null if it gets none
      * @throws IOException if the store does not answer

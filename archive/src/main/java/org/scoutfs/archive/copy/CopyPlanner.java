@@ -119,8 +119,8 @@ final class CopyPlanner {
     }
 
     /**
-     * Returns the result for a file that is not copied now. Otherwise it adds the file to the plan's due files, and
-     * returns null.
+     * Decides whether a file is copied now. If so, it adds the file to the plan's due files, and returns null; else it
+     * returns the file's result.
      */
     private @Nullable Result decide(FileStatus file, boolean unmarked, Plan plan) throws FsException {
         VolumeFile.State state = file.state();

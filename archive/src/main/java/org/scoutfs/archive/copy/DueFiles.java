@@ -31,7 +31,8 @@ final class DueFiles {
     }
 
     /**
-     * Returns the next batch of files that were excluded and are due now; empty at the end of a round.
+     * Returns the next batch of files that a rule had excluded from the store, and that now need a copy; empty at the
+     * end of a round through all of them.
      *
      * @param now whether to begin a new round without waiting for the pause after the last one
      */
@@ -55,7 +56,10 @@ final class DueFiles {
         return batch.stream().map(Marked::ino).toList();
     }
 
-    /** Whether a round is in progress, so that {@link #due} can be called again at once. */
+    /**
+     * Whether a round through the files that now need a copy is in progress, so that {@link #due} can be called again
+     * at once.
+     */
     boolean isInRound() {
         return !next.equals(first);
     }

@@ -156,7 +156,7 @@ public final class FileResults {
      */
     public Result unavailable(long ino, IOException why) throws FsException, IOException {
         if (why instanceof UnloadedException) {
-            // Media are read only in the order of the requests. The file is copied when it is online.
+            // Tape is read only for stage requests, in their order, so set one. The file is copied when it is online.
             try {
                 staging.requestLoadDaily(ino);
             } catch (DamagedObjectException e) {

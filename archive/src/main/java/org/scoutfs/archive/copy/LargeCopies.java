@@ -17,18 +17,20 @@ import org.scoutfs.archive.movers.SharedQueue;
  * files. Not thread-safe.
  */
 final class LargeCopies {
-    /** A file with more bytes than this counts as large. */
+    /**
+     * A file with more bytes than this counts as large, and is copied separately so that it does not delay other files.
+     */
     private static final long LARGE_BYTES = 256L << 20;
 
     private static final int MAX_FILES = 5000;
 
     /**
-     * The maximum number of large files that are copied at once. Each has many parts in flight. This leaves one of the
-     * link's guaranteed slots for other files.
+     * The maximum number of large files that are copied at once. Each has many parts in flight. This leaves other files
+     * one of the uploads that the store always allows at once.
      */
     private static final int MAX_LANES = 3;
 
-    /** The line of the {@link SharedQueue} in which large files wait. */
+    /** The number of the sub-queue of the {@link SharedQueue} in which large files wait. */
     static final int LINE = 1;
 
     private final ObjectCopies copies;
@@ -57,11 +59,11 @@ final class LargeCopies {
     }
 
     /**
-     * Accepts a file if it is large and the limit of files is not reached, and returns whether it did. The caller then
-     * adds the file to {@link #LINE}.
+     * Accepts a file if it is large and not too many large files are accepted already, and returns whether it did. The
+     * caller then queues the file under {@link #LINE}.
      */
     boolean accept(StoreWriter.Item file) {
-        // The holes of a file that gets a sum count too, because they are hashed.
+        // If the file's SHA-256 is computed, its holes count towards its size, because they are hashed too.
         long bytes = file.isSummed() ? file.state().size() : file.bytes();
         return bytes > LARGE_BYTES && files.size() < MAX_FILES && files.add(file.ino());
     }
@@ -71,7 +73,7 @@ final class LargeCopies {
         files.remove(ino);
     }
 
-    /** Starts copying the waiting large files, as far as lanes are free. */
+    /** Starts copying the waiting large files, up to the number that may be copied at once. */
     void start() {
         while (!queue.isEmpty(LINE) && lanes.tryAcquire()) {
             threads.execute(this::drain);

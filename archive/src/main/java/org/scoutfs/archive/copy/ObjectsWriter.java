@@ -40,18 +40,21 @@ final class ObjectsWriter implements StoreWriter {
     private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * The number of files that are added to a group at a time, until it has 512 KiB or 256 files. The small files of a
-     * group are read with one call.
+     * The number of files that are taken from the queue at a time to form a group, until it has 512 KiB or 256 files.
+     * The small files of a group are read with one call.
      */
     private static final int GROUP_STEP_FILES = 16;
 
     private static final int GROUPS_PER_BATCH = 32;
     private static final int GROUP_FILES = 256;
 
-    /** The maximum number of groups in flight. It limits the number of small files in memory. */
+    /**
+     * The maximum number of groups of files that are being read for copying at once. It limits the number of small
+     * files in memory.
+     */
     private static final int GROUPS_AHEAD = 4;
 
-    /** The line of the {@link SharedQueue} in which the files wait that are not large. */
+    /** The number of the sub-queue of the {@link SharedQueue} in which all but the large files wait. */
     private static final int LINE = 0;
 
     /** The time between two polls for the end of a large copy. */
@@ -187,8 +190,8 @@ final class ObjectsWriter implements StoreWriter {
     }
 
     /**
-     * Starts further groups, unless there are results to return first. Returns whether a copy is in flight that will
-     * end soon.
+     * Starts copying further groups of waiting files, unless there are results to return first. Returns whether a copy
+     * is in flight that will end soon.
      */
     private boolean startMore() throws FsException, IOException, InterruptedException {
         if (started.isEmpty() && done.isEmpty()) {

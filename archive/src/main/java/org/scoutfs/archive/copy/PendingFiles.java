@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
 
 /**
- * The files that the position has passed but that are not archived yet, with the time of each one's retry. Not
- * thread-safe.
+ * The files that the archiver has passed in the index of changes but that are not archived yet, with the time of each
+ * one's retry. Not thread-safe.
  */
 final class PendingFiles {
     /** The maximum number of failed files in the list. Further ones are {@linkplain SkippedFiles skipped}. */

@@ -25,8 +25,8 @@ public record Result(
         /** The file has changed too recently, and waits to settle. */
         WAITING,
         /**
-         * The writer is copying the file, and returns another result later. The position may move past the file
-         * meanwhile.
+         * The writer is copying the file, and returns another result later. The archiver's position in the index of
+         * changes may move past the file meanwhile.
          */
         IN_FLIGHT,
         /** The file changed while it was being copied, and the store has no new copy. */

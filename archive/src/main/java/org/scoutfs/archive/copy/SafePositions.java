@@ -9,14 +9,17 @@ import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Finds the position in the index that is safe to save while the writer still has files: the latest position that lies
- * before all of these files. Not thread-safe.
+ * Finds the position in the index of changes that is safe to save while files are still being copied: the latest
+ * position that lies before all of these files. Not thread-safe.
  */
 final class SafePositions {
     /** The maximum number of remembered positions. Beyond it, a new position replaces the last one. */
     private static final int MAX_POSITIONS = 10_000;
 
-    /** The files that hold the position back, each with its arrival number, in the order of arrival. */
+    /**
+     * The files that are still being copied, and that the saved position must not pass, each with its arrival number,
+     * in the order of arrival.
+     */
     private final SequencedMap<Long, Long> held = new LinkedHashMap<>();
 
     private final Deque<Reached> reached = new ArrayDeque<>();
@@ -32,14 +35,14 @@ final class SafePositions {
         held.remove(ino);
     }
 
-    /** Returns how many files hold the position back. */
+    /** Returns how many files are still being copied, and so keep the saved position from advancing. */
     int size() {
         return held.size();
     }
 
     /**
-     * Notes the position that was reached, and returns the latest position that has become safe to save; null if there
-     * is no new one.
+     * Notes the position that the archiver has reached in the index of changes, and returns the latest position that
+     * has become safe to save; null if there is no new one.
      */
     @Nullable
     StorePosition next(StorePosition now) {
@@ -61,8 +64,8 @@ final class SafePositions {
     }
 
     /**
-     * Returns the union of two skipped ranges. The older range is kept, because its files may have been read again and
-     * still be in the writer.
+     * Returns the union of two ranges of the index that have failed files to retry. The older range is kept, because
+     * its files may have been read again and still be in the writer.
      */
     private static StorePosition.@Nullable Skipped union(
             StorePosition.@Nullable Skipped then, StorePosition.@Nullable Skipped now) {

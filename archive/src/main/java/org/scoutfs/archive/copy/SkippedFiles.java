@@ -41,8 +41,8 @@ final class SkippedFiles {
     }
 
     /**
-     * Adds a skipped file, and widens the range to the given seqs. The file's change lies between them, or is in the
-     * range already.
+     * Adds a failed file to retry later, and widens the range of the index that is read again to the given seqs. The
+     * file's change lies between them, or is in the range already.
      */
     void add(long firstSeq, long lastSeq) {
         StorePosition.Skipped before = range;

@@ -101,7 +101,10 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
                 .anyMatch(record -> !unusable.contains(record.store()) && isDamaged(record));
     }
 
-    /** Returns the wanted stores that have no record of the present contents, or are not usable. */
+    /**
+     * Returns the stores in which the file's rule requires a copy, but that have no record of the present contents, or
+     * are not usable.
+     */
     public Set<Long> lacking() {
         Set<Long> lacking = new TreeSet<>(wanted);
         ArchiveRecord.copies(facts).stream()

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
 
 /**
- * The files of a {@link SharedQueue} that wait, that are with movers, and that have come back. Files wait in numbered
- * lines, and the lines take turns in giving batches to movers. Thread-safe.
+ * The files of a {@link SharedQueue} that wait, that are with movers (helping agents of other hosts), and that have
+ * come back from them. Files wait in numbered sub-queues, called lines, which take turns in giving batches to movers.
+ * Thread-safe.
  */
 final class Backlog<T> {
     private final HostClock clock;
@@ -97,8 +98,8 @@ final class Backlog<T> {
     }
 
     /**
-     * Takes files of a line for this host, first those that no mover may get. It stops after the file with which their
-     * total reaches {@code weight}.
+     * Takes files of one sub-queue for this host, first those that no other host may get. It stops after the file with
+     * which their total weight (bytes, plus a fixed amount per file) reaches {@code weight}.
      */
     List<T> take(int line, int maxFiles, long weight) {
         return locked(() -> {
@@ -109,7 +110,7 @@ final class Backlog<T> {
         });
     }
 
-    /** Takes a batch of files for a mover, from the line whose turn it is; null if there are none. */
+    /** Takes a batch of files for another host's agent, from the sub-queue whose turn it is; null if there are none. */
     @Nullable
     Share<T> share(long weight) {
         lock.lock();

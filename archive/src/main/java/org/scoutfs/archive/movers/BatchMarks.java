@@ -16,8 +16,9 @@ import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Marks;
 
 /**
- * The marks of one batch (docs/dev/archive-store.md#movers). They are on one of the batch's files, because each change
- * of the root directory would delay path lookups on all hosts.
+ * The marks by which a batch of files is given to a mover, a helping agent of another host
+ * (docs/dev/archive-store.md#movers). They are on one of the batch's files, because each change of the root directory
+ * would delay path lookups on all hosts.
  *
  * @param entry the batch's index mark, whose two numbers identify the mover and the batch
  */
@@ -59,8 +60,8 @@ record BatchMarks(long ino, IndexMark entry) {
     }
 
     /**
-     * Returns the changes that write a reply. They set the index entry again, because the giver may just have removed
-     * it, and a reply without it would never be found.
+     * Returns the changes of marks that write a mover's reply. They set the index entry again, because the process that
+     * gave the batch may just have removed it, and a reply without it would never be found.
      */
     List<AttributeChange> reply(Reply reply) {
         return List.of(AttributeChange.add(ino, entry), new AttributeChange(ino, replyName(), reply.text()));
@@ -73,7 +74,10 @@ record BatchMarks(long ino, IndexMark entry) {
                 AttributeChange.remove(ino, entry));
     }
 
-    /** Whether the file still has the batch's order, so that the batch was neither ended nor taken back. */
+    /**
+     * Whether the file still has the mark that lists the batch's job and files, so that the batch was neither ended nor
+     * taken back.
+     */
     boolean isOrderedIn(@Nullable FileFacts file) {
         return file != null && file.attribute(orderName()) != null;
     }

@@ -62,7 +62,7 @@ final class Dispatcher<T> {
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile int available;
 
-    // Only the thread that has set running uses the following fields.
+    // Only the thread that has set the flag "running" uses the following fields.
     private final SortedMap<Long, MoverState> movers = new TreeMap<>();
     private final List<Given> given = new ArrayList<>();
     private final List<AttributeChange> changes = new ArrayList<>();
@@ -116,8 +116,8 @@ final class Dispatcher<T> {
     }
 
     /**
-     * Returns the weight of the next batch. Batches shrink with the backlog, so that all hosts finish together.
-     * Thread-safe.
+     * Returns the weight of the next batch: its bytes, plus a fixed amount per file. Batches shrink with the number of
+     * waiting files, so that all hosts finish together. Thread-safe.
      */
     long batchWeight() {
         return Math.clamp(
@@ -167,8 +167,8 @@ final class Dispatcher<T> {
             endAll();
             write(indexes);
         } catch (FsException e) {
-            // If the failure affects more than the marks, the job hits it too. The movers remove any marks that are
-            // left.
+            // Stop sharing work for now. If the failure affects more than the batches' marks, this host's own work hits
+            // it too. The movers remove any marks that are left.
             movers.values().forEach(MoverState::pause);
             if (!given.isEmpty() && !context.isStopped() && context.volume().isAlive()) {
                 context.log()
@@ -249,8 +249,8 @@ final class Dispatcher<T> {
         Reply reply = batch.marks.replyIn(file);
         if (reply instanceof Reply.Done(BitSet done)) {
             mover.recordBatchEnd(!done.isEmpty());
-            // Pause a mover that did no file. By failing fast it would take the whole backlog, and leave it all to this
-            // host.
+            // Pause a mover that completed none of its files. By failing fast it would take all waiting files, and
+            // leave them all to this host.
             if (batch.share != null && done.isEmpty()) {
                 mover.pause();
             }

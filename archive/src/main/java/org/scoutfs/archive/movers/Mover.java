@@ -22,19 +22,20 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /**
- * Lets an agent work as a mover: it finds the batches that other processes have given to this agent, runs each on its
- * own thread, and replies. Not thread-safe, unless a method says otherwise.
+ * Lets an agent work as a mover, which copies, stages, verifies or releases files for other processes. It finds the
+ * batches of files that they have given to this agent, runs each on its own thread, and replies. Not thread-safe,
+ * unless a method says otherwise.
  */
 public final class Mover {
     /**
-     * For this long after a call or the end of a batch, the mover refreshes the index at each poll, so that it sees the
-     * next batch at once.
+     * For this long after a wake-up call through the {@link Roster} or the end of a batch, the mover refreshes the
+     * index of batches at each poll, so that it sees the next batch at once.
      */
     static final long EAGER_NANOS = TimeUnit.SECONDS.toNanos(12);
 
     /**
-     * The time within which the next batch usually comes after a call or a finished batch. The mover polls faster
-     * meanwhile.
+     * The time within which the next batch usually comes after a wake-up call through the {@link Roster} or a finished
+     * batch. The mover polls faster meanwhile.
      */
     private static final long NEXT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -170,7 +171,7 @@ public final class Mover {
         taken.put(marks, own);
         if (batch == null || old || running >= MAX_RUNNING || !jobs.accepts(job)) {
             own.result = new Reply.Refused();
-            // The index may still show a batch that has ended.
+            // A batch whose text is gone needs no reply: it has ended, although the index may still show it.
             own.finished = text == null;
         } else if (batch.files().isEmpty()) {
             own.result = new Reply.Done(new BitSet());
@@ -207,7 +208,10 @@ public final class Mover {
                 : own.result != null || since(own.repliedNanos) >= PROGRESS_NANOS;
     }
 
-    /** Writes the replies that are due. A finished batch is remembered until the index cannot show it any more. */
+    /**
+     * Reports the progress or result of batches to the processes that gave them, where that is due. A finished batch is
+     * remembered until the index cannot show it any more.
+     */
     private void reply() throws FsException {
         List<BatchMarks> due = taken.entrySet().stream()
                 .filter(batch -> isReplyDue(batch.getValue()))

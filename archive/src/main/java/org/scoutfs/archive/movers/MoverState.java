@@ -3,7 +3,9 @@ package org.scoutfs.archive.movers;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.host.HostClock;
 
-/** What a {@link Dispatcher} knows of one mover. Only the dispatcher's thread uses it. */
+/**
+ * What a {@link Dispatcher} knows of one mover, a helping agent of another host. Only the dispatcher's thread uses it.
+ */
 final class MoverState {
     private static final long FIRST_REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long MAX_REST_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -38,7 +40,10 @@ final class MoverState {
         return isBefore(aliveUntilNanos);
     }
 
-    /** Whether the mover is still polling eagerly for batches, so that it needs no call. */
+    /**
+     * Whether the mover is still polling eagerly for batches, so that it needs no wake-up call through the
+     * {@link Roster}.
+     */
     boolean expectsBatches() {
         return isBefore(expectsUntilNanos);
     }

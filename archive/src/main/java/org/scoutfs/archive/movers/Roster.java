@@ -14,8 +14,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Marks;
 
 /**
- * The list of movers, which is kept in marks of the root directory. The marks change when an agent starts or ends, and
- * when idle movers are called.
+ * The list of movers, the agents that take batches of files from other hosts. It is kept in marks of the root
+ * directory, which change when an agent starts or ends, and when idle movers are woken.
  *
  * @param movers the movers' names for messages, by their numbers
  * @param call a value that changes whenever a mover is given a batch that it does not expect

@@ -8,9 +8,9 @@ import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.error.FsException;
 
 /**
- * The queue of files for one job of this process. The process takes the files that it can work on now. If files wait
- * for a second or more, the agents of other hosts get batches of them. Each such file comes back exactly once, done or
- * not. Thread-safe.
+ * The queue of files for one job of this process, such as copying or staging. The process takes the files that it can
+ * work on now. If files wait for a second or more, the agents of other hosts (the movers) get batches of them. Each
+ * such file comes back exactly once, done or not. Thread-safe.
  *
  * @param <T> the job's description of a file
  */
@@ -80,13 +80,17 @@ public final class SharedQueue<T> {
         this.dispatcher = new Dispatcher<>(context, job, items, backlog, batchBytes);
     }
 
-    /** Adds a file to a line. The files of one line are taken in the order in which they were added. */
+    /**
+     * Adds a file to a line, which is a numbered sub-queue. The files of one line are taken in the order in which they
+     * were added.
+     */
     public void add(int line, T file) {
         backlog.add(item(line, file), items.isMovable(file));
     }
 
     /**
-     * Starts giving batches to movers if many files wait. Call it after adding files, and periodically while they wait.
+     * Starts giving batches to the agents of other hosts if many files wait. Call it after adding files, and
+     * periodically while they wait.
      */
     public void share() throws FsException {
         if (backlog.movableWeight() > ownBytes() && !job.isLimited(context.stores())) {
@@ -109,7 +113,8 @@ public final class SharedQueue<T> {
     }
 
     /**
-     * Takes the next files of a line. While there are movers, it takes only a few, so that all hosts finish together.
+     * Takes the next files of a sub-queue. While other hosts help, it takes only a few, so that all hosts finish
+     * together.
      */
     public List<T> take(int line, int maxFiles) {
         return backlog.take(line, maxFiles, hosts() > 1 ? ownBytes() : Long.MAX_VALUE);
@@ -120,7 +125,7 @@ public final class SharedQueue<T> {
         return 1 + dispatcher.movers();
     }
 
-    /** Whether no file waits in a line. */
+    /** Whether no file waits in the sub-queue with this number. */
     public boolean isEmpty(int line) {
         return backlog.isEmpty(line);
     }
@@ -130,7 +135,7 @@ public final class SharedQueue<T> {
         return hosts() > 1 && backlog.movableFiles() < MAX_FILES && dispatcher.wouldGiveMore();
     }
 
-    /** Whether movers have files of this queue. */
+    /** Whether the agents of other hosts are working on files of this queue. */
     public boolean hasFilesAway() {
         return backlog.hasFilesAway();
     }
@@ -149,7 +154,7 @@ public final class SharedQueue<T> {
         backlog.awaitReturned(POLL_NANOS);
     }
 
-    /** Drops the files of a line, and takes their batches back from the movers. */
+    /** Drops the files of a sub-queue, and takes their batches back from the agents of other hosts. */
     public void clear(int line) {
         backlog.clear(line);
     }

@@ -30,7 +30,7 @@ final class AskedPath implements PathHistory.View {
         this.closedParents = asker.closedParents();
         List<Long> inos = new ArrayList<>(asker.parents());
         inos.add(asker.ino());
-        // A file that is not a directory has no parents. It gets a path that matches no state.
+        // An inode that is not a directory has no parents here. Its path is set to inode 0, which matches no state.
         this.place = inos.getFirst() == Volume.ROOT ? inos.subList(1, inos.size()) : List.of(0L);
     }
 

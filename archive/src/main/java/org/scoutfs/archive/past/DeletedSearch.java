@@ -121,7 +121,10 @@ final class DeletedSearch {
         return true;
     }
 
-    /** Returns whether the page has reached a limit. Every page advances by at least one entry. */
+    /**
+     * Returns whether the page has reached its limit of entries, opened states or bytes. Never before the first entry,
+     * so that every page makes progress.
+     */
     private boolean isFull() {
         return entries > 0
                 && (entries >= limits.entries || states.opened() >= limits.states || foundBytes >= limits.bytes);

@@ -45,8 +45,8 @@ final class DirectoryPast {
     }
 
     /**
-     * Returns the index of the first state, from {@code from} on, in which the directory had already assigned the
-     * current position.
+     * Returns the index of the first state, from {@code from} on, in which the directory had already assigned the entry
+     * position that is to be read next.
      */
     private int firstWithPosition(int from) throws FsException, IOException {
         return StateRow.firstWhere(from, last, index -> nextPosition(states, index, ino) > position);

@@ -20,7 +20,8 @@ public final class ExpiredSum {
     private ExpiredSum() {}
 
     /**
-     * Returns the inode without its given sum if that sum is outdated, else unchanged.
+     * Returns the inode without the checksum that a user gave for an earlier data version; unchanged if it has no such
+     * checksum.
      *
      * @param inode must still have its records
      */

@@ -128,8 +128,8 @@ public final class HistoryAnswers {
     }
 
     /**
-     * Returns the catalogs that have states of the current history, in the order of the stores. Inherited catalogs come
-     * last.
+     * Returns the catalogs that have states of the current history, in the order of the stores. The catalogs that heirs
+     * keep for retired stores come last.
      */
     private List<Found> catalogs(List<IOException> failures) throws FsException {
         List<Found> own = new ArrayList<>();
@@ -215,8 +215,8 @@ public final class HistoryAnswers {
     }
 
     /**
-     * Writes when the current history began, or 0 if the catalog has no earlier one. The answer is the same for all
-     * askers and paths, so it reveals nothing about any file.
+     * Writes the Unix time at which the current history began, or 0 if the catalog has no earlier history. The answer
+     * is the same for all users and paths, so it reveals nothing about any file.
      */
     private void writeHistoryBegin(Messages.Out answer) throws FsException, IOException {
         Long seconds = firstResult((catalog, states) -> catalog.states().stream()

@@ -13,7 +13,7 @@ import org.scoutfs.error.FsException;
 public final class HistoryQuestions {
     private final Agent agent;
 
-    /** Sends a question about that directory to the agent, and returns the answer. */
+    /** Sends the agent a question about the past of one fixed directory, and returns the answer. */
     @FunctionalInterface
     public interface Agent {
         byte[] ask(String kind, byte[] question) throws FsException, IOException;

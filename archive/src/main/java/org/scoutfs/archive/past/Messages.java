@@ -38,7 +38,7 @@ final class Messages {
     static final String DELETED = "history.deleted";
     static final String BEGIN = "history.begin";
 
-    /** The maximum number of moments in one answer to LOG. After a full answer, the command asks again. */
+    /** The maximum number of changes of a path in one answer to LOG. After a full answer, the command asks again. */
     static final int MAX_MOMENTS = 1000;
 
     private Messages() {}

@@ -79,7 +79,7 @@ final class Deletions {
         entries.forEach(this::count);
     }
 
-    /** Throws if the decisions made so far are no longer valid. */
+    /** Throws if prune's decisions to delete objects are no longer valid, for example because an agent has started. */
     void check() throws FsException, IOException {
         guard.check();
     }

@@ -24,8 +24,8 @@ final class FileNeeds {
     private static final long REPAIR_SECONDS = 3600;
 
     /**
-     * How long a copy of an earlier data version is kept, because it may still become an interim copy. An empty file
-     * gets no later copy.
+     * How long a copy of an earlier data version is kept, because an agent may still record it as an interim copy. The
+     * limit also applies to a file that is now empty, which gets no later copy to supersede this one.
      */
     private static final long INTERIM_SECONDS = 24 * 3600;
 
@@ -97,7 +97,8 @@ final class FileNeeds {
             if (!Volume.isGone(e)) {
                 throw e;
             }
-            // A program may still be reading a file that has no name. The records of such a file cannot be read.
+            // A file without a name cannot be opened to read its records, but a program may still be reading it. So its
+            // copies stay while its inode exists.
             groupNumber = -1;
             return exists(copy.ino()) ? Verdict.NEEDED : Verdict.OBSOLETE;
         }
@@ -114,7 +115,7 @@ final class FileNeeds {
         if (!state.regular() || Long.compareUnsigned(copy.version(), state.version()) > 0) {
             return Verdict.FOREIGN;
         }
-        // An agent may be about to set a record or an interim record for this copy.
+        // The copy stays if an agent may be about to set a record or an interim record for it.
         boolean present = copy.version() == state.version() && state.size() > 0;
         boolean recordable = present || now - copy.object().modifiedSeconds() < INTERIM_SECONDS;
         if (recordable && !copy.isSupersededBy(record) && !copy.isSupersededBy(interim)) {
@@ -123,8 +124,8 @@ final class FileNeeds {
         if (record != null && record.version() == copy.version()) {
             return mayReplace(copy, record) ? Verdict.NEEDED : Verdict.OBSOLETE;
         }
-        // The offline blocks have no record for this store, but another store's record or an administrator can still
-        // lead to this copy.
+        // A copy of the released contents stays even without a record for this store, because another store's record or
+        // an administrator can still lead to it.
         boolean released = state.offline() > 0
                 && OfflineContents.of(ino, file, state, List.of(store)).version() == copy.version();
         return released ? Verdict.NEEDED : Verdict.OBSOLETE;
@@ -146,7 +147,8 @@ final class FileNeeds {
         if (named == null || !record.object().equals(packed.name())) {
             return false;
         }
-        // If the record does not lead to its contents, a move list is lost or damaged, and this may be the only copy.
+        // If the record does not lead to its contents, the list of where prune has moved them is lost or damaged. This
+        // may then be the only copy, so it stays.
         return named.equals(packed.in())
                 || named.isInPack()
                         && (chains.chainFrom(named).contains(packed.in())

@@ -18,8 +18,8 @@ import org.scoutfs.error.FsException;
  */
 final class FullStore {
     /**
-     * The maximum number of objects that one run gives up, since each needs a note. This frees enough room for a state,
-     * after which the rest is pruned normally.
+     * The maximum number of objects that one run deletes although the latest or next state may need them, since each
+     * needs a note in the store. This frees enough room for a state, after which the rest is pruned normally.
      */
     private static final int MAX_OBJECTS = 10_000;
     /**
@@ -50,7 +50,8 @@ final class FullStore {
     }
 
     /**
-     * Returns whether an object that would normally stay is to be deleted, and if so writes the note for it.
+     * Returns whether an object that would normally stay is to be deleted because the store is full, and if so notes
+     * that in the store.
      *
      * @param inos the files whose copies in the object are needed
      */
@@ -59,7 +60,7 @@ final class FullStore {
             return false;
         }
         if (mode == Mode.UNCHECKED) {
-            // A dry run writes no probe.
+            // A dry run must not make test writes, so it only asks the store whether it is full.
             mode = (dryRun ? store.isFull() : isFull()) ? Mode.ON : Mode.OFF;
         }
         if (mode == Mode.OFF || !dryRun && !note(object)) {
@@ -110,7 +111,10 @@ final class FullStore {
                 + " prune again");
     }
 
-    /** Reports how many objects were given up. Call it after the last decision. */
+    /**
+     * Reports how many objects of removed files were deleted early because the store is full. Call it after the last
+     * {@link #givesUp}.
+     */
     void reportGivenUp() {
         if (objects > 0) {
             report.line("the store is full, so prune " + (dryRun ? "would give up " : "gave up ")

@@ -55,8 +55,8 @@ final class InheritedNeeds {
     }
 
     /**
-     * Removes the inherited catalogs that are too old. Call it after the last {@link #add}, and before contents are
-     * removed.
+     * Removes the catalogs of retired stores whose states are all too old to keep. Call it after the last {@link #add},
+     * and before contents are removed.
      */
     void removeExpired() throws IOException {
         for (Inheritance inherited : expired) {

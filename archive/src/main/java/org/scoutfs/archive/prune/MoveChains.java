@@ -19,8 +19,8 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackIndex;
 
 /**
- * Follows the move lists of {@link MovedObjects} from pack to pack, and caches the lists that were read last. Not
- * thread-safe.
+ * Follows copies that prune has moved from pack to pack, through the move lists ({@link MovedObjects}) that give their
+ * new locations. It caches the lists that were read last. Not thread-safe.
  */
 final class MoveChains {
     private static final int MAX_LISTS = 32;
@@ -58,7 +58,8 @@ final class MoveChains {
         try {
             return store.moved().read(pack);
         } catch (ObjectException e) {
-            // The pack's contents then count as lost, so all their copies stay.
+            // A damaged move list is treated as empty. The contents that were moved from this pack then count as lost,
+            // so all their copies stay.
             return new TreeMap<>();
         }
     }
@@ -82,7 +83,7 @@ final class MoveChains {
         return chain;
     }
 
-    /** Returns whether following the moves from a location leads to a pack that exists. */
+    /** Returns whether a location, or one that prune has moved its contents to, is in a pack that exists. */
     boolean leadsToPack(CopyLocation.Part first) throws IOException {
         for (CopyLocation.Part part : chainFrom(first)) {
             if (pack(part.object()).info != null) {
@@ -120,7 +121,8 @@ final class MoveChains {
                     .forEach(location ->
                             index.put(Objects.requireNonNull(location.in()), StateNeeds.digest(location.name())));
         } catch (IOException e) {
-            // The sweep reports a pack whose index cannot be read. Here the move list is assumed to be right.
+            // The pack's index cannot be read, so the move list that leads to this pack is assumed to be right. Sweep
+            // reports the unreadable index.
             store.checkPresent();
         }
         indexes.put(pack.name(), index);

@@ -25,8 +25,8 @@ import org.scoutfs.fs.Modes;
  */
 final class NextState {
     /**
-     * If an agent has published no state about a copy within this time, it is assumed to keep no catalog, unless its
-     * status says that it does.
+     * If a running agent has published no state this long after a copy was written, it is assumed to keep no catalog,
+     * unless its status says that it does.
      */
     private static final long MAX_DELAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
@@ -88,12 +88,14 @@ final class NextState {
         long written = copy.object().modifiedSeconds();
         boolean recent = keepsCatalog || now - written < MAX_DELAY_SECONDS;
         if (base == null) {
-            // The first state of a history contains old records, too.
+            // The next state will be the first of its history, and may contain old records too. So if the store has any
+            // state, even an old copy stays.
             return recent || latest != null;
         }
         CatalogInode inode = base.inode(copy.ino());
         if (inode == null) {
-            // The file was removed before the base state, or created after it.
+            // The latest state lacks the file, so it was removed before that state or created after it. The next state
+            // can refer to the copy only in the second case.
             return recent && written >= base.readAfterSeconds() && !base.wasMade(copy.ino());
         }
         return recent

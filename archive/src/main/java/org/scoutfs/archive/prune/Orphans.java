@@ -19,8 +19,8 @@ import org.scoutfs.error.FsException;
 final class Orphans {
     private static final String TEMPORARIES = "tmp/";
     /**
-     * The minimum time for which the note about a given-up object stays, because an agent may still publish a state
-     * that refers to the object.
+     * The minimum time for which the note stays that says an object was deleted from a full store, because an agent may
+     * still publish a state that refers to the object.
      */
     private static final long GIVEN_UP_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
@@ -50,8 +50,8 @@ final class Orphans {
     }
 
     /**
-     * Removes the tables and verification times of objects that are gone. A table is written after its object and
-     * removed after it, so that a cold pack never loses its index.
+     * Removes the separately stored checksum tables ({@code tables/}) and the verification times of objects that are
+     * gone. A table is written after its object and removed after it, so that a cold pack never loses its index.
      */
     void removeTables() throws FsException, IOException {
         try (Listing contents = new Listing(memoryBytes)) {
@@ -86,8 +86,8 @@ final class Orphans {
     }
 
     /**
-     * Removes the move lists that lead to no pack. A list that a state needs stays anyway, because its pack may be put
-     * back from a backup.
+     * Removes the lists of where a pack's copies have moved, if they no longer lead to any pack. A list that a state
+     * needs stays anyway, because its pack may be put back from a backup.
      */
     void removeMoveLists(StateNeeds states, MoveChains chains) throws FsException, IOException {
         chains.clearCaches();
@@ -100,7 +100,10 @@ final class Orphans {
         });
     }
 
-    /** Removes the notes about given-up objects. A note stays as long as a state refers to its object. */
+    /**
+     * Removes the notes that say an object was deleted from a full store. A note stays as long as a state refers to its
+     * object.
+     */
     void removeGivenUpNotes(StateNeeds states, long now) throws FsException, IOException {
         StateNeeds.Cursor named = states.cursor();
         for (Map.Entry<String, ObjectStorage.Info> note :

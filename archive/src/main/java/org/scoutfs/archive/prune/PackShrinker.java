@@ -93,12 +93,14 @@ final class PackShrinker {
     /**
      * Queues a pack for shrinking if it is mostly obsolete, or for merging if it is small.
      *
-     * @param hasMoved whether a prune was killed after it had written the pack's move list
+     * @param hasMoved whether an earlier prune has listed new locations for the pack's copies, but was killed before it
+     *     deleted the pack
      */
     void offer(Pack pack, boolean hasMoved) throws FsException, IOException {
         if (hasMoved && isEnabled() && isCopied(pack)) {
             deletions.add(pack.deletion());
-            // Delete the old pack now, before the new copy can be moved again.
+            // An earlier prune has already copied this pack's needed objects. Delete it now, before they can be moved
+            // again.
             deletions.flush();
         } else if (hasMoved || bytes(pack.needed) < pack.bytes / 2) {
             add(pack);
@@ -191,7 +193,8 @@ final class PackShrinker {
     }
 
     /**
-     * Copies the needed objects of packs into a new pack, verifies it, and writes the move lists.
+     * Copies the needed objects of packs into a new pack, verifies it, and stores a list of the new locations for each
+     * old pack.
      *
      * @return the old packs that can be deleted
      */
@@ -217,12 +220,13 @@ final class PackShrinker {
     }
 
     /**
-     * Writes the move list of each copied pack, and reads it back.
+     * Stores for each copied pack the list of its objects' new locations, and reads the list back.
      *
      * @return the old packs that can be deleted
      */
     private List<Pack> writeLists(List<Pack> copied, List<CopyLocation> locations) throws FsException, IOException {
-        // Another prune may have taken over, written these lists, and removed the new pack.
+        // Stop if another prune has taken over the store: it may have listed other locations for these packs, and
+        // removed the new pack.
         deletions.check();
         if (store.version() < ArchiveStore.MOVES_VERSION) {
             store.raiseVersion(ArchiveStore.MOVES_VERSION);
@@ -279,7 +283,8 @@ final class PackShrinker {
         try {
             return SmallObjects.readExactly(store.storage(), pack.needed);
         } catch (ColdObjectException e) {
-            // A listing does not show for all storage classes that an object is cold.
+            // A cold pack is skipped without an error. It can get this far because a listing does not show for all
+            // storage classes that an object is cold.
             return List.of();
         } catch (IOException e) {
             store.checkPresent();

@@ -152,7 +152,8 @@ public final class Prune {
     private void removeContents(CatalogPruner states, PruneLock lock, long now, boolean besideAgent)
             throws FsException, IOException, CatalogPruner.DamagedStateException {
         boolean alone = options.dryRun() || lock.isTaken();
-        // Without the lock, everything that a later prune writes must count as too young to remove.
+        // Without the prune lock, a second prune may start. The cut-off is then at least a second ago, so that nothing
+        // it writes is old enough to be removed.
         long cutOff = now - Math.max(options.minAgeSeconds(), alone ? 0 : 1);
         try (StateNeeds needs = new StateNeeds(store, memoryBytes);
                 Listing contents = new Listing(memoryBytes);
@@ -207,7 +208,8 @@ public final class Prune {
                 + (damage.isLatest() ? "Let an agent run, which writes a complete new state. " : "")
                 + "Prune removes contents again once the damaged state is older than --keep-states");
         if (damage.isLatest() && !options.dryRun()) {
-            // Without a rebuild, all later states would share the damaged segment.
+            // The agent is asked to write a complete new state, because all later states would otherwise share the
+            // damaged part of the catalog.
             catalog.requestRebuild();
         }
     }

@@ -9,8 +9,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * Keeps a second prune from running. It would treat a new pack as garbage as long as the move list that leads to it is
- * not written.
+ * Keeps a second prune from running on a store. It would treat the first one's new pack as garbage until the list that
+ * leads from the old locations to that pack is written.
  */
 public final class PruneLock implements AutoCloseable {
     public static final String NAME = "prune-lock";
@@ -29,8 +29,8 @@ public final class PruneLock implements AutoCloseable {
     }
 
     /**
-     * Takes the lock. A full store may have no room for the lock but needs pruning most, so it gets a result for which
-     * {@link #isTaken} is false.
+     * Takes the lock that keeps other prunes out. A full store may have no room for it but needs pruning most, so this
+     * then returns a lock that is not {@linkplain #isTaken taken} instead of failing.
      */
     static PruneLock take(ArchiveStore store, Report report) throws FsException, IOException {
         ObjectStorage.Held held;

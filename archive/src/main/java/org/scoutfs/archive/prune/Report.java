@@ -61,7 +61,8 @@ public final class Report {
         objects += copies;
         bytes += copyBytes;
         if (dryRun && copies > 0) {
-            line("would give up " + Counted.of(copies, "object") + " in the archive " + archive);
+            line("would give up " + Counted.of(copies, "object") + " in the tar file " + archive
+                    + ", which a repack then leaves out");
         }
     }
 

@@ -90,7 +90,10 @@ final class StateNeeds implements AutoCloseable {
         }
     }
 
-    /** Returns whether a state needs these contents but does not lead to them, so that any copy may be the only one. */
+    /**
+     * Returns whether a state needs these contents but they are not found where its record says, so that any copy of
+     * them may be the only one.
+     */
     boolean isLost(ObjectName name) {
         return lost.size() >= MAX_LOST || lost.contains(digest(name));
     }

@@ -120,7 +120,10 @@ public final class Sweep {
         return StateNeeds.key(location.object(), location.offset());
     }
 
-    /** Throws if the decisions made so far are no longer valid. */
+    /**
+     * Throws if prune's decisions about which copies to remove are no longer valid, for example because an agent has
+     * started.
+     */
     public void checkDecisionsValid() throws FsException, IOException {
         deletions.check();
     }
@@ -172,8 +175,9 @@ public final class Sweep {
     }
 
     /**
-     * Returns whether a full store gives up this pack. Never if the move list for some of its contents is lost, because
-     * their readers would not find the note about the pack.
+     * Returns whether this pack is deleted to make room in a full store, although a state may need it. Never if some of
+     * its contents cannot be traced from their recorded location, because their readers would not find the note about
+     * the deletion.
      */
     private boolean givesUp(ObjectStorage.Info pack, List<CopyLocation> needed) throws FsException, IOException {
         return needed.stream().noneMatch(location -> states.isLost(location.name()))

@@ -248,7 +248,10 @@ public record ArchiveRecord(
         return new ArchiveRecord(store, other, size, mtime, archivedSeconds, sha256, earlierSum);
     }
 
-    /** Returns this record with the given values for {@code sha256} and {@code earlierSum}. */
+    /**
+     * Returns this record with another SHA-256 of its contents, and another user-supplied sum that belongs to an
+     * earlier data version.
+     */
     public ArchiveRecord withSums(String ofContents, String earlier) {
         return new ArchiveRecord(store, location, size, mtime, archivedSeconds, ofContents, earlier);
     }

@@ -66,7 +66,8 @@ public final class DamagedCopies {
         try {
             VolumeIndexes indexes = volume.indexes();
             String name = markName(store.id());
-            // Skip an unchanged mark: setting it changes the file, so each failed read would send the catalog to tape.
+            // Skip an unchanged mark. Setting it changes the inode, so each failed read would cause a new state of the
+            // catalog, which is then written to tape.
             if (indexes != null
                     && indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
                             .noneMatch(file -> Objects.equals(file.attribute(name), value))) {

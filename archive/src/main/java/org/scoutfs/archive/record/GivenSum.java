@@ -28,10 +28,10 @@ public final class GivenSum {
         if (attribute == null) {
             return "";
         }
-        // A C program may have stored the terminating NUL of its string.
+        // Take the first word, without a final NUL: a C program may have stored the terminator of its string.
         String word =
                 PastedText.strip(attribute).split("\\s|(?<=.)\\x00$", 2)[0].toLowerCase(Locale.ROOT);
-        // sha256sum begins the line with a backslash if it has escaped the file name.
+        // Drop a leading backslash, with which sha256sum begins the line if it has escaped the file name.
         return word.length() > 1 && word.startsWith("\\") ? word.substring(1) : word;
     }
 
@@ -41,8 +41,8 @@ public final class GivenSum {
     }
 
     /**
-     * Returns the file's given sum if a record of any store shows that it belongs to an earlier data version; otherwise
-     * empty.
+     * Returns the SHA-256 that a user has set on the file, if a record of any store shows that this sum belongs to an
+     * earlier data version; otherwise empty.
      */
     public static String earlier(FileFacts file, long version) {
         String given = of(file.attribute(FileFacts.GIVEN_SUM));

@@ -45,13 +45,14 @@ import org.scoutfs.host.Host;
  */
 public final class History {
     /**
-     * The prefix of the root directory's attribute that holds the latest tokens for a store. The store's id follows it.
+     * The prefix of the root directory's attribute that holds the latest tokens for a store: random values that tie the
+     * store to this history of the volume. The store's id follows the prefix.
      */
     private static final String TOKENS = CatalogKeeper.ROOT_MARKS + "history.";
 
     /**
-     * The number of tokens that the volume keeps. One is not enough: an agent may die between writing the volume and
-     * the store, and two agents may both believe that they hold the lock.
+     * How many of its latest history tokens the volume keeps; the store must have one of them. One is not enough: an
+     * agent may die between writing the volume and the store, and two agents may both believe that they hold the lock.
      */
     private static final int KEPT_TOKENS = 4;
 
@@ -61,12 +62,15 @@ public final class History {
     /** The largest assumed difference between the clocks of the hosts that set records. */
     private static final long SKEW_SECONDS = 300;
 
-    /** If more files than this have lost their records, the whole index of changes is read again. */
+    /**
+     * If the records of more files than this were dropped because their copies are missing, the whole index of changes
+     * is read again instead of listing each file for a retry.
+     */
     private static final int MAX_DROPPED = 10_000;
 
     /**
-     * The form of a token: random number, seq and time. Tokens of older versions of ScoutFS have only the random
-     * number.
+     * The form of the token that volume and store share to prove a common history: random number, seq and time. Tokens
+     * of older versions of ScoutFS have only the random number.
      */
     private static final Pattern TOKEN = Pattern.compile("\\p{XDigit}{16}\\.(\\d{1,18})\\.(\\d{1,18})");
 
@@ -85,8 +89,8 @@ public final class History {
     private volatile long confirmedNanos;
 
     /**
-     * Whether the store has gone back in time while this agent was running. The agent's own position is then still
-     * valid.
+     * Whether the store has lost recent writes while this agent was running, as after a failover to a replica. The
+     * agent's own position in the index of changes is then still valid.
      */
     private volatile boolean wentBack;
 
@@ -118,8 +122,8 @@ public final class History {
         if (StoreHistory.DAMAGED.equals(stored)) {
             return "the store's record of its history is damaged";
         }
-        // If the store has no token, only the seqs can show a break. An agent that died in its first minute has left
-        // one token in the volume.
+        // Volume and store share a history if they share a token. If the store has no token, compare the seqs instead.
+        // The volume may still have one token, from an agent that died in its first minute.
         boolean follows = stored == null
                 ? tokens.size() <= 1 && Long.compareUnsigned(store.position().seq(), volume.stableSeq()) <= 0
                 : tokens.contains(stored.token());
@@ -136,7 +140,8 @@ public final class History {
     }
 
     /**
-     * Returns the position of the running agent, or the one from which the next agent would continue. Changes nothing.
+     * Returns how far the running agent has archived in the index of changes, or the position from which the next agent
+     * would continue. Changes nothing.
      */
     public static StorePosition position(Volume volume, ArchiveStore store) throws FsException, IOException {
         StoreHistory stored = StoreHistory.read(store.storage());
@@ -194,8 +199,8 @@ public final class History {
             dropped = 0;
             from = broken == null && stored != null ? checkRecords(stored, from) : from;
             wentBack = false;
-            // After a break, all records need checking: prune may have removed the copies that the records in a
-            // snapshot refer to.
+            // When a new history begins, all records need checking: prune may have removed the copies that the records
+            // in a snapshot refer to.
             long checksSeq = broken != null ? volume.stableSeq() : stored == null ? 0 : stored.checksSeq();
             position = from;
             write(
@@ -239,7 +244,7 @@ public final class History {
     }
 
     /**
-     * Checks that the store still has the position that this agent saved last.
+     * Checks that the store still has the position in the index of changes that this agent saved last.
      *
      * @throws IOException if it has an earlier one; the agent must then call {@link #begin} again
      */
@@ -264,14 +269,17 @@ public final class History {
     }
 
     /**
-     * Whether this agent follows a history. False before {@link #begin}, and after another agent has begun a history of
-     * another volume.
+     * Whether this agent has a valid history of the store, and so may save its progress. False before {@link #begin},
+     * and after another agent has begun a history of another volume.
      */
     public boolean isBegun() {
         return confirmed != null;
     }
 
-    /** Stops following the history. Call it when this agent no longer holds the store's lock. */
+    /**
+     * Forgets the store's history, so that this agent saves no progress until the next {@link #begin}. Call it when
+     * this agent no longer holds the store's lock.
+     */
     public void end() {
         confirmed = null;
         wentBack = false;
@@ -298,13 +306,14 @@ public final class History {
         return requireConfirmed().checksSeq();
     }
 
-    /** Returns the position that was saved last. */
+    /** Returns the position in the index of changes that was saved last. */
     public StorePosition position() {
         return position;
     }
 
     /**
-     * Saves a position in the store. Syncs the volume first, because the position relies on the records being durable.
+     * Saves in the store how far archiving has followed the index of changes. Syncs the volume first, because that
+     * position relies on the records being durable.
      */
     public void save(StorePosition next) throws FsException, IOException {
         volume.sync();
@@ -320,7 +329,8 @@ public final class History {
     }
 
     /**
-     * Calls {@link #confirm} if the position has moved and the last token is a minute old.
+     * Ties the position in the index of changes to the volume's history with {@link #confirm}, if the position has
+     * moved and the last such call is a minute ago.
      *
      * @param now confirms without waiting for that minute, for an agent that is about to end
      */
@@ -332,8 +342,8 @@ public final class History {
     }
 
     /**
-     * Writes a new token to the volume and the store. If the volume later loses anything that was read from it before
-     * this call, that is detected.
+     * Writes a new random token to the volume and the store. If the volume later loses anything that was read from it
+     * before this call, it loses the token too, which reveals the loss.
      */
     public void confirm() throws FsException, IOException {
         lock.lock();
@@ -357,7 +367,7 @@ public final class History {
     }
 
     /**
-     * Writes a new token, first to the volume and then to the store.
+     * Writes a new random token, which proves a common history, first to the volume and then to the store.
      *
      * @param before the store's token if its history continues, otherwise null. The volume keeps that token, however
      *     often this call fails.

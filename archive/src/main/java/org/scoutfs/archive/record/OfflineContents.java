@@ -41,8 +41,8 @@ public record OfflineContents(long version, long size, Timespec mtime) {
         if (noted == null || !noted.isValid(ino, state.version(), state.offline())) {
             return present;
         }
-        // If a later data version was archived, it was online. The kernel module has then released it and left a stale
-        // attribute.
+        // Prefer an archived data version that is later than the one in the attribute. That version was online, so the
+        // kernel module has released it since and left the attribute stale.
         return archived != null && isBefore(noted.version(), archived.version)
                 ? archived
                 : new OfflineContents(noted.version(), noted.size(), noted.mtime());
@@ -79,7 +79,8 @@ public record OfflineContents(long version, long size, Timespec mtime) {
 
     /**
      * Whether a record of the file covers these contents although its data version is earlier. That happens if the file
-     * has only grown by fallocate, on a mount that keeps no {@link OfflineVersion}.
+     * has only grown by fallocate, on a mount that does not note the data version of offline blocks
+     * ({@link OfflineVersion}).
      */
     public boolean grewSince(ArchiveRecord record) {
         return isBefore(record.version(), version)

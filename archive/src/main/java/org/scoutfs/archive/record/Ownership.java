@@ -41,8 +41,9 @@ public final class Ownership {
     }
 
     /**
-     * Whether a store was missing when its volume was restored, and has not been adopted since. False for a store that
-     * the restore could read but not write, which is only lent.
+     * Whether a store was missing when its volume was restored, and still belongs to the replaced volume, until
+     * {@code archive adopt} is run. False for a store that the restore could read but not write, which the restored
+     * volume may only stage from.
      */
     public static boolean awaitsAdoption(Volume volume, ArchiveStore store) throws FsException {
         if (isOwner(volume, store) || !isSuccessor(volume, store)) {
@@ -53,7 +54,7 @@ public final class Ownership {
         }
     }
 
-    /** Returns the message that says what to do about a store that {@link #awaitsAdoption}. */
+    /** Returns the message that tells the administrator to adopt a store that still belongs to the replaced volume. */
     public static String adoptionText(ArchiveStore store) {
         return "the store " + store.location() + " still belongs to the volume that this one has replaced, and gets"
                 + " no copies: run 'scoutfs archive adopt'";

@@ -37,12 +37,12 @@ public final class RecordCheck {
     }
 
     /**
-     * Checks the records that were set after a given moment.
+     * Checks that the copies exist for the records that were set after a given moment.
      *
      * @param seq the volume's seq at that moment
      * @param seconds a Unix time before that moment
      * @param pending the files that were being archived then
-     * @return the files that have lost their records
+     * @return the files whose records were dropped because their copies are missing
      */
     Set<Long> checkSince(long seq, long seconds, Set<Long> pending) throws FsException, IOException {
         VolumeIndexes indexes = volume.indexes();
@@ -73,8 +73,8 @@ public final class RecordCheck {
     }
 
     /**
-     * Checks the records of these files. Returns the files that have lost their records, now or in an earlier,
-     * interrupted check.
+     * Checks that the copies in the records of these files exist. Returns the files whose records were dropped because
+     * of a missing copy, now or in an earlier, interrupted check.
      */
     public Set<Long> check(List<Long> inos) throws FsException, IOException {
         Set<String> presentPacks = new HashSet<>();
@@ -90,7 +90,8 @@ public final class RecordCheck {
                     dropped.add(ino);
                 }
             } catch (FsException e) {
-                // The archiver comes next, and reports what is wrong with this file.
+                // Skip this file unless the whole mount has failed. The archiver comes next, and reports what is wrong
+                // with the file.
                 if (!volume.isAlive()) {
                     throw e;
                 }
@@ -113,7 +114,7 @@ public final class RecordCheck {
             }
             DamagedCopies.note(volume, store, record, e);
         } catch (ObjectException e) {
-            // The copy may be sound, and is read back before any release.
+            // Keep the record: the copy may be sound, and is read back before any release.
         }
         return false;
     }

@@ -34,7 +34,7 @@ public final class AgedFiles {
     private final class Scan {
         final PriorityQueue<Due> latestFirst = new PriorityQueue<>((a, b) -> Long.signum(b.nanos() - a.nanos()));
         SeqEntry from = ChangeIndex.START;
-        /** The time until which only the remembered files can become due. */
+        /** The time until which only the files that this scan has remembered can become due for release. */
         long endNanos;
 
         Scan(long endNanos) {

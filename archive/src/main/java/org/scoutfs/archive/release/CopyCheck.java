@@ -131,8 +131,8 @@ final class CopyCheck {
     }
 
     /**
-     * Reads those stored parts of a range that {@code reads} selects. Returns the part at which the next range may
-     * begin.
+     * Reads back the parts of a range that {@code reads} selects and that are not holes, to verify them. Returns the
+     * part at which the next range may begin.
      */
     private long readParts(CopyReader object, long first, long end, LongPredicate reads, MemorySegment buffer)
             throws IOException {
@@ -222,7 +222,8 @@ final class CopyCheck {
                     record,
                     _ -> !context.isStopped() && file.state().offline() == 0);
         } catch (ColdObjectException e) {
-            // The copy was made by an older version of ScoutFS, which kept no checksums outside cold storage.
+            // Report no difference, because nothing can be compared: the copy is cold, and was made by an older version
+            // of ScoutFS, which kept no checksums outside cold storage.
             return null;
         }
     }

@@ -119,7 +119,10 @@ public final class OnlineFiles {
         return !round.isEmpty();
     }
 
-    /** Releases the next batch of the round. */
+    /**
+     * Releases the next batch of files that have reached their release age, in the round that {@link #beginRound} has
+     * begun.
+     */
     public void releaseAged() throws FsException, IOException {
         DueFiles due = round.element();
         if (due.peek() == null) {

@@ -37,7 +37,8 @@ final class RecentReads {
             try {
                 context.stores().run(store, store.reads()::load);
             } catch (IOException e) {
-                // This only affects the order of releases. The check of the copies reports the store's failure.
+                // Ignored: missing read times only affect the order of releases. The check of the copies reports the
+                // store's failure.
             }
         }
         nextNanos = context.clock().nanoTime() + LOAD_NANOS;

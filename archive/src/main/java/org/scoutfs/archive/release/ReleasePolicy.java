@@ -51,7 +51,8 @@ public record ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, 
         if (pressure.isUrgent()) {
             goal = Math.max(goal, Math.min(total / 2, MIN_URGENT_BYTES));
         }
-        // Recalls stop at the reserve, which may come before the watermark.
+        // Also release if the free space nears the reserve for writers: recalls stop there, which may be before the
+        // high watermark.
         if (goal <= free && free < 2 * space.reserveBytes()) {
             goal = 3 * space.reserveBytes();
         }

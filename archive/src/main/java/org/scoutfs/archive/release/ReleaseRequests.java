@@ -33,7 +33,7 @@ public final class ReleaseRequests {
         this.book = book;
     }
 
-    /** Adds the users who have requests and are not in the round. */
+    /** Finds the users who have release requests, and adds those that are missing to the users who take turns. */
     public void poll() throws FsException {
         for (long uid = 0; uid <= IndexMark.MAX_NUMBER; uid++) {
             List<Marked> found = book.indexes().marked(Marked.first(IndexMark.Kind.RELEASE, uid), 1);

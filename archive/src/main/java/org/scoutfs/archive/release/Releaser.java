@@ -150,7 +150,7 @@ public final class Releaser {
         return context;
     }
 
-    /** Whether copies are being checked for a release, here or by movers. Thread-safe. */
+    /** Whether copies are being checked for a release, here or by the agents of other hosts. Thread-safe. */
     public boolean isChecking() {
         return checks.isChecking() || queue.hasFilesAway();
     }
@@ -445,12 +445,13 @@ public final class Releaser {
                     : Objects.requireNonNull(guarded(file, () -> freeAlone(file)));
             results.put(file.ino(), result);
             if (result.outcome == Outcome.RELEASED && !dryRun) {
-                // Remove the online mark. If the file is staged before its next review, the old time would make it due
-                // at once.
+                // Remove the online mark, which has the time of last use. If the file is staged before its marks are
+                // next reviewed, the old time would make it due for release at once.
                 file.facts()
                         .marks(IndexMark.Kind.ONLINE)
                         .forEach(mark -> marks.add(AttributeChange.remove(file.ino(), mark)));
-                // Update the sum now. Otherwise the review would change the file again, and so would the catalog.
+                // Update the file's share of the total of offline bytes now. Otherwise the review of marks would change
+                // the file again, and so cause another catalog update.
                 marks.addAll(ContentSums.offline(file.facts(), file.state().offline() + result.blocks));
             }
         }

@@ -124,8 +124,8 @@ public final class ContentsChoice {
      */
     Choice inspect(long ino, CatalogInode inode) throws IOException {
         List<Copy> copies = copies(ino, inode);
-        // A store's prune keeps nothing for the states of another store, and that other store may be the one without a
-        // copy.
+        // The stores are also asked if some store has no copy: the restored state may be that store's, and another
+        // store's prune keeps nothing for it.
         boolean matters = copies.size() < stores.all().size()
                 || copies.stream().anyMatch(copy -> copy.interim || !copy.hasContentsOf(copies.getFirst()));
         for (Copy copy : copies) {
@@ -159,7 +159,8 @@ public final class ContentsChoice {
         } catch (ObjectException e) {
             return true;
         } catch (IOException e) {
-            // The store may well have the copy when it answers again.
+            // The store is not asked again, but its copy still counts as readable: it may well be there when the store
+            // answers again.
             down.add(store);
             return false;
         }
@@ -274,7 +275,7 @@ public final class ContentsChoice {
         }
     }
 
-    /** Returns the attributes without the records of other contents. */
+    /** Returns an inode's extended attributes, without the records that do not refer to the given contents. */
     private static List<CatalogInode.Xattr> recordsOf(long ino, CatalogInode inode, @Nullable ArchiveRecord contents) {
         List<CatalogInode.Xattr> kept = new ArrayList<>(inode.xattrs());
         kept.removeIf(xattr -> isRecord(xattr) && (contents == null || !isRecordOfContents(xattr, ino, contents)));

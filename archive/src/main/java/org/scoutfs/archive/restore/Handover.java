@@ -16,7 +16,10 @@ import org.scoutfs.host.Host;
 
 /** Transfers the ownership of a store to another volume. The former owner can still stage from it. */
 public final class Handover {
-    /** A history token that no volume has, so that the next agent begins a new history. */
+    /**
+     * The token that a store's {@link StoreHistory} gets in a handover. It matches no volume's token, so the next agent
+     * begins a new history.
+     */
     private static final String TOKEN = "given";
 
     private static final long NO_VOLUME = 0;
@@ -39,7 +42,8 @@ public final class Handover {
         Catalog catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
         CatalogState same = catalog.states().contains(state) ? state : catalog.at(state.unixSeconds());
         CatalogState begin = same == null ? catalog.latest() : same;
-        // This store may have missed the latest states. A later restore must see that another store's is newer.
+        // This store may have missed the latest states. Its state then keeps its old time, so that a later restore sees
+        // that another store's is newer.
         boolean mayLag = !state.equals(begin);
         endHistory(store, catalog);
         try {
@@ -49,7 +53,8 @@ public final class Handover {
                 catalog.republish(begin);
             }
         } catch (ObjectException e) {
-            // This store's catalog is damaged. The first agent will write a complete state.
+            // This store's catalog is damaged, but the store is handed over anyway. The first agent will write a
+            // complete state.
         }
         store.giveTo(fsid);
     }

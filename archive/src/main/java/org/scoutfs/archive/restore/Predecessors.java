@@ -139,8 +139,8 @@ final class Predecessors {
     }
 
     /**
-     * Returns the state whose earlier states are searched. For a state that a restore has {@linkplain Catalog#republish
-     * renewed}, that is its original.
+     * Returns the state whose earlier states are searched: the state to restore or, if an earlier restore has
+     * {@linkplain Catalog#republish published it again}, its original.
      */
     private CatalogState origin(List<List<CatalogState>> histories) {
         return state.seq() != 0
@@ -204,8 +204,8 @@ final class Predecessors {
     }
 
     /**
-     * Returns whether to read the inode of an earlier entry. The same inode had contents earlier only if it has since
-     * lost an interim copy, which is too rare to spend much work on.
+     * Returns whether to check an earlier state's inode of this name for contents. If it is the same inode as now, it
+     * had contents only if it has since lost an interim copy, which is too rare to spend much work on.
      */
     private boolean isWorthReading(TreeName name, Entry earlierEntry) {
         return earlierEntry.ino() != name.ino() || work < MAX_WORK / 10;

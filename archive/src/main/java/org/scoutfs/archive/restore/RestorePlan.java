@@ -108,7 +108,7 @@ public final class RestorePlan {
         return DirentType.REGULAR.isOf(inode.item().mode());
     }
 
-    @SuppressWarnings("ReferenceEquality") // Choice keeps the same instance if the inode is unchanged.
+    @SuppressWarnings("ReferenceEquality") // A Choice keeps an unchanged inode's instance, so != detects a change.
     private void planVolume() throws FsException, IOException {
         InodeSet all = new InodeSet();
         InodeSet unfilled = new InodeSet();

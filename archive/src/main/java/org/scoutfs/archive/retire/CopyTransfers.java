@@ -38,7 +38,10 @@ final class CopyTransfers {
     private final ArchiveStore store;
     private final ArchiveStore heir;
 
-    /** The copies of this group of inodes that the heir was already known to have, by their keys. */
+    /**
+     * The heir's copies that are already listed for this group of inodes, by the {@link Inheritance#key} of the
+     * retiring store's record.
+     */
     private final Map<String, ArchiveRecord> listed;
 
     private final Map<Long, FileFacts> files;
@@ -62,7 +65,10 @@ final class CopyTransfers {
 
     record Unreadable(IOException why) implements Outcome {}
 
-    /** The heir lacks the copy, but reading it was not allowed in this pass. */
+    /**
+     * The heir lacks the copy, but it is left for a later pass, because this pass has ordered enough from cold storage
+     * or tape.
+     */
     record Postponed() implements Outcome {}
 
     /** Prepares the transfers for a group of inodes, by checking the small copies that the heir may already have. */
@@ -144,7 +150,8 @@ final class CopyTransfers {
         try (StoredObject object = heir.open(location)) {
             object.readAll();
         } catch (ColdObjectException e) {
-            // A cold object cannot be read back. The server has checked its checksum, and inspect() its length.
+            // A cold object cannot be read back, so it is accepted unread. The server has checked its checksum, and
+            // inspect() its length.
         }
     }
 

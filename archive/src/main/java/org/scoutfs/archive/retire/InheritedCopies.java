@@ -46,8 +46,8 @@ import org.scoutfs.libc.NameText;
 
 /**
  * Copies the contents of a retiring store to its heir, one group of inodes at a time. Each copy in the heir is read
- * back, whether the heir already had it or gets it now. Then the list for the group is written, and then the records of
- * its files are set. Not thread-safe.
+ * back, whether the heir already had it or gets it now. Then the list that maps the group's old records to the heir's
+ * copies is written, and then the records of its files are set. Not thread-safe.
  */
 final class InheritedCopies {
     /**
@@ -217,7 +217,8 @@ final class InheritedCopies {
         try {
             SmallObjects.readExactly(heir.storage(), locations);
         } catch (ColdObjectException e) {
-            // A cold pack cannot be read back. The server has checked its checksum, and inspect() its length.
+            // A cold pack cannot be read back, so it is accepted unread. The server has checked its checksum, and
+            // inspect() its length.
         }
         group.packed.forEach((key, record) -> noteWritten(key, record, group));
         group.packed.clear();
@@ -248,7 +249,8 @@ final class InheritedCopies {
                 cold++;
                 orderedBytes.addAndGet(record.size());
             }
-            // Only states of other stores refer to this copy, so this store's prune was free to delete it.
+            // The missing copy is no failure: only states of other stores refer to it, so this store's prune was free
+            // to delete it.
             case MissingObjectException _ when !needed.kept() -> {}
             case ObjectException _ -> {
                 failed.add(Inheritance.key(record));
@@ -284,7 +286,8 @@ final class InheritedCopies {
 
     private void recordAlone(FileFacts file, ArchiveRecord next) throws FsException {
         try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
-            // A file whose online blocks are being changed still needs these contents for its offline blocks.
+            // Retry if the data version changes meanwhile, because a file whose online blocks are being changed still
+            // needs this record for its offline blocks.
             for (int attempt = 0; !isSuperseded(file.ino(), open, next); attempt++) {
                 if (next.setIn(volume, open, heir, open.state().version())) {
                     return;

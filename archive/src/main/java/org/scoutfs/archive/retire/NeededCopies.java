@@ -86,7 +86,8 @@ final class NeededCopies implements AutoCloseable {
                 }
             }
         }
-        // The index lacks files that are being written, and the changes of the last transactions.
+        // The index of changed files lacks files that are being written and the last transactions, so the latest
+        // commits are read too.
         try (CommittedChanges changes = volume.changes()) {
             if (changes != null) {
                 changes.read(stable, record -> {

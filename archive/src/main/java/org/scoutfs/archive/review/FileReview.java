@@ -22,14 +22,14 @@ import org.scoutfs.format.Marks;
 final class FileReview {
     /**
      * The name of the mark that says that a stage request was already set for the file's {@link GatewayFlags#STAGING}
-     * flag.
+     * flag, by which the S3 gateway asks for staging.
      */
     private static final String FLAG_TAKEN = Marks.PLAIN + "flag_taken";
 
     /** The longest time from setting a record to the review of its file, while the review is up to date. */
     private static final long LAG_SECONDS = 60;
 
-    /** How long a file stays pinned after it was staged for the gateway. */
+    /** How long a file stays pinned after it was staged for the S3 gateway (versitygw). */
     private static final long RESTORED_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private static final Set<FailureMark> STAGE_FAILURES =
@@ -92,8 +92,9 @@ final class FileReview {
     }
 
     /**
-     * Returns the online mark that the file should have. Staging leaves no timestamp, but a file that should have been
-     * marked long ago must have been offline until now, and counts as used now.
+     * Returns the mark that should list the file in the index of online files, with its time of last use. Staging
+     * leaves no timestamp, but a file that should have been marked long ago must have been offline until now, and
+     * counts as used now.
      */
     private IndexMark onlineMark(List<ArchiveStore> stores, long currentSeconds) {
         long ageClass = AgeClass.of(file, now);
@@ -110,8 +111,9 @@ final class FileReview {
     }
 
     /**
-     * Returns the exclusion marks that the file should keep, updated for its present rule. Only the archiver of a store
-     * creates such marks. This needs no open store, because the store may be unavailable.
+     * Returns the marks that the file should keep to show that a rule has excluded it from a store, updated for its
+     * present rule. Only the archiver of a store creates such marks. This needs no open store, because the store may be
+     * unavailable.
      */
     private List<IndexMark> exclusions() {
         Set<Long> named = file.rule().stores();
@@ -154,8 +156,8 @@ final class FileReview {
     }
 
     /**
-     * Pins a file that was staged for the gateway, because its client fetches the file only at its next poll. The pin
-     * counts towards the owner's limit.
+     * Pins a file that was staged for the S3 gateway, because the gateway's client fetches the file only at its next
+     * poll. The pin counts towards the owner's limit.
      */
     private void pinRestored() {
         long uid = Integer.toUnsignedLong(facts.stat().uid());

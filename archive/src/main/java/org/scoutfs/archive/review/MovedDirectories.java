@@ -72,7 +72,8 @@ final class MovedDirectories {
         directories.forEach((ino, directory) -> {
             String state = rules + directory.state().digest();
             if (!noted(directory).equals(state)) {
-                // No mark is needed if the rules have changed, because all marked files are then reviewed anyway.
+                // Mark the directory as moved only if the rules are unchanged, because after new rules all marked files
+                // are reviewed anyway.
                 if (noted(directory).startsWith(rules)) {
                     changes.add(AttributeChange.add(
                             ino, new IndexMark(IndexMark.Kind.MOVED, now, ++moves & IndexMark.MAX_NUMBER)));

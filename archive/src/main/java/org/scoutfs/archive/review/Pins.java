@@ -25,7 +25,10 @@ import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 final class Pins {
     private static final String TOTALS = Marks.TOTAL + "pin.";
 
-    /** The name of the root directory's mark that says that {@link #putIntoCatalog} has been done. */
+    /**
+     * The name of the root directory's mark that says that {@link #putIntoCatalog} has touched all pinned files to get
+     * their pins into the catalog.
+     */
     private static final String IN_CATALOG = Marks.PLAIN + "pins_in_catalog";
 
     private static final int BATCH = 512;

@@ -15,8 +15,8 @@ import org.scoutfs.format.RepairMark;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * The progress of the review, kept in a mark of the root directory. So it goes back together with the other marks when
- * the volume goes back to a snapshot, and a restored volume has none.
+ * The progress of the review that brings files' marks up to date, kept in a mark of the root directory. So it goes back
+ * together with the other marks when the volume goes back to a snapshot, and a restored volume has none.
  *
  * @param next the next entry to review in the index of all changes
  * @param rules the id of the rules by which all marks were made; {@link #NO_RULES} while not all marks follow the same

@@ -22,9 +22,9 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Reviews the marks of changed inodes, of all marked files after new rules, of the files below moved directories, and
- * of files whose pins expire. A review can be repeated, so a crash at any moment loses nothing. The agent that releases
- * uses it, and creates a new one after a failure. Not thread-safe.
+ * Reviews (brings up to date) the marks of changed inodes, of all marked files after new rules, of the files below
+ * moved directories, and of files whose pins expire. A review can be repeated, so a crash at any moment loses nothing.
+ * The agent that releases uses it, and creates a new one after a failure. Not thread-safe.
  */
 public final class Reviewer {
     private static final int BATCH = 1024;
@@ -49,8 +49,8 @@ public final class Reviewer {
     private long savedNanos;
 
     /**
-     * The id of the new rules for which all marked files are being reviewed. {@code sweep} is the next entry of that
-     * review.
+     * The id of the new rules to which the marks of all marked files are being updated. {@code sweep} is the next index
+     * entry to update.
      */
     private String sweptBy = ReviewPosition.NO_RULES;
 
@@ -62,7 +62,10 @@ public final class Reviewer {
      */
     private @Nullable SeqEntry uncounted;
 
-    /** The last seq whose files may be uncounted. This review counts the files of later transactions as it goes. */
+    /**
+     * The last seq whose files may be missing from the {@link ContentSums}. This review adds the files of later
+     * transactions as it goes.
+     */
     private final long lastUncountedSeq;
 
     private boolean hasMarked;
@@ -126,7 +129,10 @@ public final class Reviewer {
         return true;
     }
 
-    /** Publishes the marks and saves the position, so that a status can show the sums once all files are counted. */
+    /**
+     * Makes the new marks visible in the indexes and saves the position, so that a status can show the
+     * {@link ContentSums} once all files are counted.
+     */
     private void showSums() throws FsException {
         publish();
         unsaved = true;

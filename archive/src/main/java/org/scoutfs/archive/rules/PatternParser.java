@@ -43,7 +43,10 @@ final class PatternParser {
         return new NamePattern(new PatternParser(text, syntax).sequence(0));
     }
 
-    /** Returns whether a text has different meanings in the two syntaxes. */
+    /**
+     * Returns whether a pattern means something else in the shell syntax than in the simple one, where only {@code *}
+     * and {@code ?} are special.
+     */
     static boolean dependsOnSyntax(String text) {
         return text.chars().anyMatch(c -> c == '[' || c == '{' || c == '\\');
     }

@@ -135,7 +135,10 @@ public final class Rules {
         return hasUnreadNames && mayBeStricter(rule) ? Rule.UNKNOWN : rule;
     }
 
-    /** Returns whether an additional name could give a file with this rule another store, or keep it online. */
+    /**
+     * Returns whether another hard link, by matching another rule, could give a file with this rule another store or
+     * keep it online.
+     */
     private boolean mayBeStricter(Rule rule) {
         return rule.stores() != null || rule.releases() && clauses.stream().anyMatch(Clause::keepsOnline);
     }

@@ -45,7 +45,10 @@ final class RulesParser {
         this.syntax = syntax;
     }
 
-    /** Returns whether any parsed pattern would have a different meaning in the other syntax. */
+    /**
+     * Returns whether any parsed pattern means something else in the shell syntax than in the simple one, where only
+     * {@code *} and {@code ?} are special.
+     */
     boolean dependsOnSyntax() {
         return dependsOnSyntax;
     }

@@ -65,8 +65,8 @@ public final class RulesPreview {
         this.after = after;
         this.stores = Set.copyOf(stores);
         this.index = new ChangeIndex(volume, ChangeIndex.START);
-        // The index has only committed changes. Even after the sync it may lack the last seconds if other hosts have
-        // mounts.
+        // The volume is synced because the index of changed files has only committed changes. Even then it may lack the
+        // last seconds if other hosts have mounts.
         volume.sync();
     }
 
@@ -145,8 +145,8 @@ public final class RulesPreview {
         if (named == null || one.stores() != null) {
             return named != null && !named.containsAll(Objects.requireNonNull(one.stores()));
         }
-        // The first rule means all stores. The file's records and marks reveal the stores that the caller does not
-        // know.
+        // Rule "one" sends the file to all stores. The caller may not know them all, so the file's records and marks
+        // are checked for further ones.
         return named.isEmpty()
                 || !named.containsAll(stores)
                 || ArchiveRecord.copies(file).stream().anyMatch(copy -> !named.contains(copy.store()))

@@ -15,12 +15,15 @@ import org.scoutfs.host.HostClock;
  * Thread-safe.
  */
 public final class Pressure {
-    /** The time that mounts need to report the files that are in use, after the offer has become active. */
+    /**
+     * The time that mounts need to report the files that are in use, after the {@link SpaceOffer} has begun to show a
+     * demand for room.
+     */
     private static final long NAMING_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
     /**
-     * The lowest limit for stage requests, in percent of the data device. A lower high watermark only serves to release
-     * early.
+     * Stage requests may always fill the data device up to this percentage. A lower high watermark only serves to
+     * release early.
      */
     private static final int MIN_REQUEST_PERCENT = 50;
 
@@ -32,11 +35,11 @@ public final class Pressure {
     private volatile long batchBytes = Long.MAX_VALUE;
 
     /**
-     * A snapshot of the space marks.
+     * A snapshot of the marks that offer and demand room on the data device.
      *
      * @param uses how programs use files, by inode number
-     * @param activeNanos when the offer was first seen to be active
-     * @param obstacleNanos when the offer was first seen to have an obstacle
+     * @param activeNanos when the offer was first seen to show a demand
+     * @param obstacleNanos when the offer was first seen to say why no room can be made
      */
     private record State(
             @Nullable SpaceOffer offer,
@@ -79,7 +82,7 @@ public final class Pressure {
         return new Pressure(clock, Integer.MAX_VALUE);
     }
 
-    /** Updates the pressure from the marks that were just read. Only one thread calls it. */
+    /** Updates the known demand for room from the marks that were just read. Only one thread calls it. */
     public void update(SpaceMarks.View view) {
         SpaceOffer before = state.offer;
         List<SpaceDemand> demands = view.offer() == null ? List.of() : view.demands();
@@ -129,7 +132,7 @@ public final class Pressure {
         return uses().getOrDefault(ino, List.of()).stream().anyMatch(SpaceDemand.Use::isWritten);
     }
 
-    /** Whether room can be expected: an agent offers to free space, and has met no obstacle. */
+    /** Whether room can be expected: an agent offers to free space, and none has reported that this is impossible. */
     public boolean expectsRoom() {
         SpaceOffer offer = state.offer;
         return offer != null && offer.obstacle().isEmpty();
@@ -144,7 +147,7 @@ public final class Pressure {
         return offer != null && offer.timeoutSeconds() > 0;
     }
 
-    /** Whether an obstacle has prevented making room for as long as writers are willing to wait. */
+    /** Whether the agents have reported that no room can be made for as long as writers are willing to wait. */
     public boolean hasTimedOut() {
         State now = state;
         return now.offer != null
@@ -179,8 +182,8 @@ public final class Pressure {
     }
 
     /**
-     * Returns the number of gathered bytes at which a writer should start writing, because the space of these files is
-     * needed.
+     * Returns how many bytes of files a store's writer may gather before it should write them, because the space of
+     * these files is needed.
      */
     public long batchBytes() {
         return isUrgent() ? 1 : batchBytes;

@@ -16,8 +16,8 @@ import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;
 
 /**
- * Reads and writes the space marks of the root directory, and distinguishes the marks of living processes from stale
- * ones. Not thread-safe.
+ * Reads and writes the marks of the root directory that offer and demand room on the data device, and distinguishes the
+ * marks of living processes from stale ones. Not thread-safe.
  */
 public final class SpaceMarks {
     /**
@@ -82,7 +82,7 @@ public final class SpaceMarks {
     }
 
     /**
-     * Writes the offer into its mark.
+     * Writes the agent's offer to make room into its mark on the root directory.
      *
      * @param offer the new offer; null withdraws it
      */

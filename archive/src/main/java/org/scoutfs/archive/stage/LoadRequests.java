@@ -102,7 +102,7 @@ final class LoadRequests {
         for (FileFacts file : indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)) {
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = FailureMark.parse(file.attribute(FailureMark.NAME));
-            // "Too large" does not apply to a waiting program, which needs only one part at a time.
+            // Ignore an earlier failure as "too large" if a program waits, because it needs only one part at a time.
             boolean holds =
                     failure != null && isOfStaging(failure) && (awaitedByte < 0 || failure != FailureMark.TOO_LARGE);
             if (marks.isEmpty() && failure != null && holds && failureCounts.test(ino)) {

@@ -181,7 +181,8 @@ public final class ProgramRecalls {
                     readAhead.recall(ino, uid);
                 }
             } catch (FsException e) {
-                // Ignored: the file's job reports any problem with the file that the program waits for.
+                // A failed read-ahead is ignored: the file that the program waits for is staged next, which reports any
+                // problem with it.
             }
         }
 

@@ -33,7 +33,10 @@ import org.scoutfs.error.FsException;
 final class ReadAhead {
     private static final int FIRST_FILES = 4;
     private static final int MAX_FILES = 2048;
-    /** The bytes that are read ahead for each file of the window. The total is at most {@link #MAX_BYTES}. */
+    /**
+     * The byte budget of read-ahead for each neighbouring file that it may stage. The total is at most
+     * {@link #MAX_BYTES}.
+     */
     private static final long BYTES_PER_FILE = 512 << 10;
 
     private static final long MAX_BYTES = 16 << 20;
@@ -50,8 +53,8 @@ final class ReadAhead {
     private static final long WALK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * Replaces {@link #WALK_NANOS} for files on tape. Loading a medium takes minutes, and reading the neighbours in a
-     * tar file adds little to that.
+     * For files on tape, a user's walk through files counts as ended after this time without a recall. It is long,
+     * because loading a medium takes minutes, and reading the neighbours in a tar file adds little to that.
      */
     private static final long LOADED_WALK_NANOS = TimeUnit.MINUTES.toNanos(15);
 
@@ -75,7 +78,7 @@ final class ReadAhead {
     private final LongPredicate isStaging;
     private final Set<Long> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** The walks of users by area, the least recent first. */
+    /** The time and read-ahead size of each user's last recall in a directory or pack, the least recent first. */
     @GuardedBy("this")
     private final Map<Area, Walk> walks = new LinkedHashMap<>();
 
@@ -133,7 +136,7 @@ final class ReadAhead {
         List<OfflineFile> all = new ArrayList<>(List.of(wanted));
         for (OfflineFile file : files) {
             room -= file.bytes();
-            // Other work may have begun to stage a neighbour while the mount was being asked.
+            // Skip a neighbour that other work has begun to stage while the neighbours were being looked up.
             if (room >= 0 && !isStaging.test(file.ino())) {
                 all.add(file);
             }
@@ -172,8 +175,8 @@ final class ReadAhead {
     }
 
     /**
-     * Queues the neighbours of a larger file. For each file of the window it allows twice the size of the wanted file,
-     * but only if the data device has ample room.
+     * Queues the neighbours of a larger file for read-ahead. For each neighbour that may be staged it allows twice the
+     * size of the wanted file, but only if the data device has ample room.
      */
     private void startSingles(VolumeIndexes indexes, FileFacts facts, OfflineFile wanted, int uid) throws FsException {
         int window = grow(WALK_NANOS, areas(uid, facts, wanted).subList(0, 1));
@@ -215,8 +218,8 @@ final class ReadAhead {
     }
 
     /**
-     * Notes a recall in the given areas and grows their window. Returns the number of neighbours to stage with this
-     * recall.
+     * Notes a recall in the given directories or packs, and doubles their read-ahead if it follows another recall
+     * closely. Returns the number of neighbours to stage with this recall.
      */
     private synchronized int grow(long walkNanos, List<Area> areas) {
         long now = staging.clock.nanoTime();

@@ -30,11 +30,11 @@ public interface RecallLane {
     boolean has(long ino, boolean awaited);
 
     /**
-     * Offers a file to the lane.
+     * Offers a file to this queue for stores with media.
      *
-     * @param next the failure that shows where the file's job has stopped. Null if no job has run; the lane then takes
-     *     the file only if no other store has it
-     * @return false if the lane does not take the file
+     * @param next the failure that shows where staging the file has stopped. Null if staging was not tried; the queue
+     *     then takes the file only if no other store has it
+     * @return false if the queue does not take the file
      */
     boolean add(OfflineFile file, @Nullable UnloadedException next, boolean awaited) throws IOException;
 

@@ -33,11 +33,12 @@ import org.scoutfs.error.FsException;
  * Thread-safe.
  *
  * <p>Each store has one lane for programs, one for read-ahead and one for requests, and each lane runs a limited number
- * of pieces of work at once. A piece runs in a lane of the best store that has its files. So a store that hangs delays
- * only the files that no other store has, and no program waits behind a request. Within a lane, users take turns, a
- * slice or a batch at a time.
+ * of pieces at once. A piece is one file or a batch of small files, and runs in a lane of the best store that has its
+ * files. So a store that hangs delays only the files that no other store has, and no program waits behind a request.
+ * Within a lane, users take turns, a slice of a file or a batch at a time.
  *
- * <p>Each lane can always run a few pieces. Further pieces must be small, and need a slot of the store's link.
+ * <p>Each lane can always run a few pieces. Further pieces must be small, and run only if the store's {@link StoreLink}
+ * allows another transfer.
  */
 public final class RecallQueue {
     private static final long PROGRAM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -46,8 +47,8 @@ public final class RecallQueue {
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /**
-     * The maximum size of a piece that may run beyond the assured number of its lane. A larger file has several parts
-     * in flight instead.
+     * The maximum size of a file or batch that may be staged in addition to the few that can always run at once. A
+     * larger file has several parts in flight instead.
      */
     private static final long MAX_EXTRA_BYTES = 2L * ArchiveStore.PART_BYTES;
 
@@ -70,7 +71,10 @@ public final class RecallQueue {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /** The waiting pieces by route. The route whose turn it is comes first. */
+    /**
+     * The files and batches that wait to be staged, by route: their priority and stores. The route whose turn it is
+     * comes first.
+     */
     private final SequencedMap<Route, Turns<Queued>> waiting = new LinkedHashMap<>();
 
     private final Map<Lane, Integer> running = new HashMap<>();
@@ -99,8 +103,8 @@ public final class RecallQueue {
     }
 
     /**
-     * The maximum number of pieces that run at once in each lane of one store. Read-ahead has the same limit as
-     * requests.
+     * The maximum number of files or batches that are staged at once from one store, for programs and for requests.
+     * Read-ahead has the same limit as requests.
      */
     public record Capacity(int programs, int requests) {
         /** Returns how many threads the queue can keep busy. */
@@ -273,9 +277,9 @@ public final class RecallQueue {
     }
 
     /**
-     * Adds pieces to the queues of their routes.
+     * Queues files or batches for staging, by their priority and stores.
      *
-     * @param first whether they go before the other pieces of their user
+     * @param first whether they go before the other work of their user
      */
     private void enqueue(List<Queued> pieces, boolean first) {
         lock.lock();
@@ -325,7 +329,8 @@ public final class RecallQueue {
             try {
                 threads.execute(() -> work(first));
             } catch (RejectedExecutionException e) {
-                // The agent is ending.
+                // The threads take no more work, because the agent is ending. Drop the work, and free its transfer
+                // slot.
                 if (first.slot != null) {
                     first.slot.close();
                 }
@@ -354,9 +359,9 @@ public final class RecallQueue {
     }
 
     /**
-     * Takes the next piece that may run; null if there is none.
+     * Takes the next file or batch that may be staged now; null if there is none.
      *
-     * @param freed the lane of a piece that has just ended; null if none has
+     * @param freed the store and priority of work that has just ended; null if none has
      */
     private @Nullable Running take(@Nullable Lane freed) {
         lock.lock();
@@ -401,8 +406,8 @@ public final class RecallQueue {
     }
 
     /**
-     * Returns how many pieces a lane may run at once. While programs are served from a store, its requests are limited
-     * to one: programs come first, but cannot starve the requests.
+     * Returns how many files or batches of one priority may be staged from one store at once. While programs are served
+     * from a store, its requests are limited to one: programs come first, but cannot starve the requests.
      */
     private int capacity(Lane lane) {
         return switch (lane.priority) {
@@ -413,8 +418,8 @@ public final class RecallQueue {
     }
 
     /**
-     * Removes and returns the requests and read-aheads whose stores are all down. They would keep the same user's other
-     * requests from being read.
+     * Removes and returns the requests and read-aheads whose stores are all down. While they are queued, the same
+     * user's other requests would not be read from the index.
      */
     private List<Queued> evict() {
         lock.lock();
@@ -445,7 +450,7 @@ public final class RecallQueue {
                 return;
             }
             if (queued.first && queued.priority == Priority.AHEAD && recalled.putIfAbsent(job.ino(), job) != null) {
-                // A program has recalled the file first.
+                // The file is already being staged for a program, so it need not be read ahead.
                 requested.remove(job.ino());
                 return;
             }

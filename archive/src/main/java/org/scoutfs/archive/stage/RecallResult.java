@@ -30,7 +30,9 @@ public sealed interface RecallResult {
     /** The file's copy is on a medium that has to be loaded into a drive. */
     record Unloaded(UnloadedException where) implements RecallResult {}
 
-    /** A {@link RecallLane} has taken over the file, and will end its request. */
+    /**
+     * The queue for stores with media, a {@link RecallLane}, has taken over the file, and will end its stage request.
+     */
     record InLane() implements RecallResult {}
 
     /**

@@ -37,13 +37,16 @@ import org.scoutfs.host.HostClock;
  * all files on tape to their lane. The agents of other hosts take over part of a backlog.
  */
 public final class RequestedRecalls {
-    /** The total number of index entries in the windows of all users. */
+    /** The number of stage requests that are read from the index at a time, for all users together. */
     private static final int ALL_ENTRIES = 32_768;
 
     private static final int MIN_WINDOW = 16;
     private static final int MAX_WINDOW = 4096;
 
-    /** A user's next window is read when no more than this number of the user's pieces wait in the queue. */
+    /**
+     * More of a user's requests are read from the index when no more than this number of the user's files or batches
+     * wait in the queue.
+     */
     private static final int LOW_PIECES = 4;
 
     /**
@@ -96,7 +99,10 @@ public final class RequestedRecalls {
         long notBeforeNanos;
         int passes;
 
-        /** The number of index entries seen in this pass. {@code taken} counts those that were queued or have ended. */
+        /**
+         * The number of the user's stage requests seen in this pass through the index. {@code taken} counts those that
+         * were queued or have ended.
+         */
         long seen;
 
         long taken;
@@ -190,7 +196,10 @@ public final class RequestedRecalls {
         return !reading.isEmpty() || !given.isEmpty();
     }
 
-    /** Keeps the queue filled for a moment, or until one of the given users needs the next window. */
+    /**
+     * Keeps the {@link RecallQueue} filled for a moment, or until more requests of one of the given users have to be
+     * read from the index.
+     */
     private void gather(List<User> reading) throws InterruptedException {
         long end = clock.nanoTime() + GATHER_NANOS;
         BooleanSupplier needsFiles = () -> lines.stream().anyMatch(this::isLow);
@@ -241,7 +250,10 @@ public final class RequestedRecalls {
         return isLow((int) user.uid) && waiting.isEmpty((int) user.uid) || waiting.wantsMore();
     }
 
-    /** Reads the next window of a user's requests. Returns false if the user's pass has ended. */
+    /**
+     * Reads a user's next stage requests from the index. Returns false if the pass through that user's requests has
+     * ended.
+     */
     private boolean readWindow(VolumeIndexes indexes, User user) throws FsException {
         int window = Math.clamp(ALL_ENTRIES / users.size(), MIN_WINDOW, MAX_WINDOW);
         List<Marked> entries = indexes.marked(user.cursor, window).stream()
@@ -284,7 +296,7 @@ public final class RequestedRecalls {
                 ended.add(new Ended(facts.ino(), uid, new RecallResult.Staged()));
             }
         }
-        // These entries are stale, or are attributes of another program in the same index.
+        // Postpone the remaining index entries: they are stale, or are attributes of another program in the same index.
         due.keySet().forEach(queue::postponeRequest);
         files.sort(OfflineFile.STORE_ORDER);
         files.forEach(file -> waiting.add(uid, file));

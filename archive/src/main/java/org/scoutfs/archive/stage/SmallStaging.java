@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
@@ -126,6 +127,7 @@ public final class SmallStaging {
         for (StagedFile file : files) {
             if (done.contains(file.ino())) {
                 staging.stores().recordUse(file.ino(), seconds);
+                staging.log.troubles().clear(ArchiveTrouble.LOST, file.ino());
                 staging.log.count(AgentCount.BYTES_STAGED, file.contents().byteSize());
             }
         }

@@ -93,12 +93,15 @@ final class StageJob {
     private long neededBytes;
 
     /**
-     * The number of parts still to stage in the window; -1 without a window. A window is used for a requested file that
-     * does not fit, and that a program waits for.
+     * The number of parts still to stage if only a window (a stretch of the file) is staged; else -1. A window is used
+     * for a requested file that does not fit, and that a program waits for.
      */
     private long windowParts = -1;
 
-    /** The number of the part that follows the last staged part of the window. */
+    /**
+     * The number of the part that follows the last staged one. If only a stretch of the file is staged, it continues
+     * from there.
+     */
     private long windowEnd;
 
     private int rounds;
@@ -231,7 +234,8 @@ final class StageJob {
             if (wantedByte < 0) {
                 return Outcome.DONE;
             }
-            // The demand also makes the agent that releases learn how far programs have read.
+            // Demand room for the next parts. The demand also makes the agent that releases learn how far programs have
+            // read.
             space.demand(READ_AHEAD_PARTS * PART, Claim.AHEAD);
         }
         long limit = inWindow ? Math.min(windowParts, sliceParts) : partial ? READ_AHEAD_PARTS : sliceParts;
@@ -250,8 +254,8 @@ final class StageJob {
                 return Outcome.STOPPED;
             }
             long bytes = source.nextStored(next.first()) == next.first() ? Math.min(PART, needed) : 0;
-            // A file that has begun may exceed the high watermark. A small one is checked at its first part, because
-            // many begin at the same time.
+            // A file whose staging has begun may exceed the high watermark. A small file is checked against the
+            // watermark at its first part, because many begin at the same time.
             boolean isFirst = begins && i == 0;
             Claim claim = isAwaited() ? Claim.AWAITED : isFirst && needed <= 2 * PART ? Claim.REQUEST : Claim.AHEAD;
             if (bytes > 0 && !space.reserve(bytes, claim)) {
@@ -261,7 +265,8 @@ final class StageJob {
                 }
                 throw full;
             }
-            // Nothing is fetched ahead of the first awaited part, so that it has the link to itself.
+            // Nothing is fetched ahead of the first part that a program waits for, so that this part gets all the
+            // bandwidth.
             long ahead = isFirst && offset >= 0 ? 0 : Math.min(next.end() - next.first(), limit - i) - 1;
             source.expect(next.first() + 1 + (ahead == 0 ? 0 : Math.clamp(space.available(claim) / PART, 0, ahead)));
             StagePlan.Parts done = stage(file, source, next, buffer);
@@ -286,7 +291,8 @@ final class StageJob {
         if (now.offline() > 0
                 && !file.offline(0, now.size()).isEmpty()
                 && sources.releasedContents(ino, file, now).version() == released.version()) {
-            // Blocks are offline again. If the file does not fit, they may have been released behind its reader.
+            // Blocks are offline again, so start over, unless the file does not fit: they may then have been released
+            // behind its reader.
             return partial ? Outcome.DONE : restart(now);
         }
         log.count(AgentCount.FILES_STAGED, 1);
@@ -294,8 +300,8 @@ final class StageJob {
     }
 
     /**
-     * Whether the next parts belong to the window. A window begins where a program waits, and does not wrap around to
-     * parts that were already read and released.
+     * Whether the next parts belong to the window, the stretch that is staged of a file that does not fit. A window
+     * begins where a program waits, and does not wrap around to parts that were already read and released.
      */
     private boolean isInWindow(StagePlan.Parts next, long wanted, boolean first, long archivedBytes) {
         if (wanted >= 0 && (next.first() == wanted / PART || wanted >= archivedBytes)) {

@@ -42,8 +42,8 @@ final class StageSpace {
     private long polledNanos;
 
     /**
-     * The free bytes at the last time that {@code recent} was empty, minus all bytes taken since. This estimate counts
-     * nothing twice, but misses releases.
+     * An estimate of the free bytes: those at the last time that all staged bytes were committed, minus all bytes
+     * reserved for staging since. It counts nothing twice, but misses releases.
      */
     private long counted;
 
@@ -71,7 +71,8 @@ final class StageSpace {
             if (available(claim, bytes, false) >= bytes || available(claim, bytes, true) >= bytes) {
                 return true;
             }
-            // A commit may show more room: space released since the first recent stage shows only after one.
+            // Commit and check again if that may help: space released since the oldest uncommitted staging shows as
+            // free only after a commit.
             Volume.Space known = Objects.requireNonNull(space);
             if (recent.isEmpty()
                     || !pressure.expectsRoom()
@@ -105,8 +106,8 @@ final class StageSpace {
     }
 
     /**
-     * Returns how many of the given bytes have {@linkplain #isAmple ample} room for read-ahead. If only few have, it
-     * demands room, because the program would otherwise get its files one by one.
+     * Returns how many of the given bytes may be read ahead, because the data device has {@linkplain #isAmple ample}
+     * room for them. If only few may, it demands room, because the program would otherwise get its files one by one.
      */
     long fitAhead(long bytes) throws FsException {
         long fits = bytes;
@@ -157,8 +158,8 @@ final class StageSpace {
     }
 
     /**
-     * Returns how many bytes a claim must leave free. The high watermark does not apply to a requested file that could
-     * never fit below it.
+     * Returns how many bytes of the data device must stay free when staging for a program, a read-ahead or a request.
+     * The high watermark does not apply to a requested file that could never fit below it.
      */
     private long leftFree(Volume.Space known, Claim claim, long bytes) {
         long total = known.totalBytes();

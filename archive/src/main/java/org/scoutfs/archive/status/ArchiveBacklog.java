@@ -118,7 +118,8 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
                     ? new ArchiveBacklog(volume.fsid(), 0, 0, 0, 0, true)
                     : unlisted(volume, store, stable, Set.of());
         }
-        // If only a few files are listed, an unlisted one that is written continuously may have most of the bytes.
+        // The index lists only a few files, so those not yet in it are counted too: one that is written continuously
+        // may have most of the bytes.
         Set<Long> counted = new HashSet<>(inos);
         counted.addAll(position.again());
         ArchiveBacklog rest = unlisted(volume, store, stable, counted);
@@ -143,7 +144,8 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
             if (batch.isEmpty()) {
                 break;
             }
-            // The mark stays until the next review, even if the file has got its copy.
+            // Files that already have their copy are filtered out, because their mark stays until the agent next
+            // reviews the marks.
             indexes.facts(batch.stream().map(Marked::ino).toList(), false, (_, _) -> {}).stream()
                     .map(FileStatus::seenByUser)
                     .filter(file -> file.hasContents() && file.current(store) == null)
@@ -204,14 +206,14 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
         List<Long> inos = new ArrayList<>();
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.after(position.seq(), position.ino()), BATCH);
         while (inos.size() < MAX_FILES && inos.addAll(index.nextInos())) {
-            // The condition reads the index up to its end, or up to the limit.
+            // Empty: the loop's condition collects the inodes, up to the end of the index or MAX_FILES.
         }
         return inos;
     }
 
     /**
-     * Counts the committed changes that are not in the index yet. The index ends before the oldest open transaction of
-     * any mount.
+     * Counts the unarchived files whose committed changes are not yet in the index of changed files. That index ends
+     * before the oldest open transaction of any mount.
      */
     private static ArchiveBacklog unlisted(Volume volume, ArchiveStore store, long stableSeq, Set<Long> counted)
             throws FsException, IOException {

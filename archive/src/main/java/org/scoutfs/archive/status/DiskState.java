@@ -19,8 +19,9 @@ import org.scoutfs.format.VolumeLayout;
  * The usage of a volume's data device. It can be read on any host, and without a store.
  *
  * @param usedBytes the space that files use
- * @param sums null until an agent has counted them, and on format version 1
- * @param offer null unless an agent with watermarks has run
+ * @param sums the totals of offline and of excluded contents; null until an agent has counted them, and on format
+ *     version 1
+ * @param offer an agent's offer to make room; null unless an agent with watermarks has run
  * @param waiting the mounts on which programs are waiting for space, or were a few seconds ago; each is given by the
  *     first {@link #RID_DIGITS} digits of its rid
  */

@@ -38,7 +38,10 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         RELEASE
     }
 
-    /** Builds the explanation for a file from its status and its obstacles. */
+    /**
+     * Builds the explanation of what the agent does next with a file, from its status and the problems that may keep
+     * the agent from it.
+     */
     public static Explanation of(
             FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
         Plan plan = applyObstacles(plan(file, stores, defaults, now), file, obstacles);

@@ -33,7 +33,7 @@ public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<L
     }
 
     /**
-     * Asks the stores and the volume about the obstacles for a file.
+     * Asks the stores and the volume what may keep a file from being archived, staged or released.
      *
      * @param isFailing selects stores that count as down without being asked, since asking could take minutes
      */

@@ -11,7 +11,7 @@ public interface Outlook {
     Outlook NONE = (plain, _, _, _) -> plain;
 
     /**
-     * Returns the adjusted plan.
+     * Returns the plan for a file's next step, adjusted with what this kind of store knows.
      *
      * @param stores all open stores, of any kind
      */

@@ -42,7 +42,8 @@ public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, 
         if (unused.isEmpty()) {
             return null;
         }
-        // The hash includes the time, because a store may come back, get more files, and be left out again.
+        // The hash includes when each store went out of use, so that the search starts again if a store comes back,
+        // gets more files, and is left out again.
         String stores = Long.toHexString(unused.stream()
                 .mapToLong(store -> store.id() + store.sinceSeconds())
                 .reduce(0, (a, b) -> a ^ b));

@@ -17,8 +17,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Finds the {@link StrandedFiles}, and reports them as troubles. It runs in the agent that releases files. Not
- * thread-safe.
+ * Finds the released files whose contents are only in stores that the volume no longer uses, and reports them as
+ * troubles. It runs in the agent that releases files. Not thread-safe.
  */
 public final class StrandedSearch {
     /**
@@ -57,7 +57,8 @@ public final class StrandedSearch {
                 now.write(volume);
             }
             if (!report(now) && now.next() == null) {
-                // Some files were removed, or staged from a store that was named by hand, so the search starts again.
+                // Some of the files that were found have since been removed, or staged from a store that was named by
+                // hand, so the search starts again.
                 state = StrandedFiles.start(now.stores());
                 return true;
             }
@@ -88,7 +89,10 @@ public final class StrandedSearch {
                         .toList();
     }
 
-    /** Reports the files that a result lists, and returns whether all of them are still stranded. */
+    /**
+     * Reports the files that a result lists, and returns whether all of them still have their contents only in unused
+     * stores.
+     */
     private boolean report(StrandedFiles result) throws FsException {
         List<FileStatus> files = stranded(result.first());
         AgentTroubles troubles = context.log().troubles();

@@ -262,7 +262,8 @@ public final class DirectoryStorage implements ObjectStorage {
                 channel.force(true);
                 channel.close();
             } catch (IOException e) {
-                // Network file systems report write errors only here.
+                // Classify this like a failed write, because network file systems report write errors only on sync or
+                // close.
                 throw classified(e);
             }
             Durable.makeFolder(file.getParent(), root);

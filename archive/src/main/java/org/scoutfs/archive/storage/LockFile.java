@@ -97,7 +97,7 @@ final class LockFile implements ObjectStorage.Held {
         Object before = Files.exists(file) ? identity(file) : null;
         FileChannel channel = open(file);
         if (channel.tryLock() != null) {
-            // The file may have been replaced since it was opened.
+            // The lock counts only if the file was not replaced since it was opened.
             return before == null || before.equals(identity(file));
         }
         if (before == null || channel.tryLock(0, Long.MAX_VALUE, true) == null) {

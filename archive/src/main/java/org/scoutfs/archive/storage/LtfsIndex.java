@@ -23,7 +23,8 @@ final class LtfsIndex {
     private static final String SYNC = "ltfs.sync";
 
     /**
-     * How much newer than a file an index must be to count as including it. This allows for small steps of the clock.
+     * How much newer than a file the index of a cartridge must be to count as including that file. This allows for
+     * small steps of the clock.
      */
     private static final long MARGIN_SECONDS = 60;
 
@@ -35,7 +36,8 @@ final class LtfsIndex {
      */
     static void ensureIndexed(Path file, long nowSeconds) throws IOException {
         Path real = file.toRealPath();
-        // In a tape library, each cartridge is a directory below the mount point.
+        // Search upwards for the root of the cartridge: in a tape library, each cartridge is a directory below the
+        // mount point.
         for (Path folder = real.getParent(); folder != null; folder = folder.getParent()) {
             String time = time(folder);
             if (time != null) {

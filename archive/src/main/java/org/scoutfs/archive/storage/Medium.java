@@ -44,7 +44,7 @@ record Medium(String type, String source) {
             throw new RejectedObjectException(NameText.of(file) + " is on a mount of type " + type
                     + ", which may upload it later or never, so it cannot be the only copy: " + instead);
         }
-        // The writer may have been killed between the rename and the sync of the folder.
+        // Sync the folder, because the writer may have been killed after its rename and before its own sync.
         Durable.syncFolder(file.getParent());
         if (isLtfs()) {
             LtfsIndex.ensureIndexed(file, Host.system().clock().wallTime().seconds());

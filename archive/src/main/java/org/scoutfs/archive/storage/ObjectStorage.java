@@ -30,7 +30,7 @@ public interface ObjectStorage extends AutoCloseable {
     /** The folder for the copies of checksum tables and pack indexes. */
     String TABLES = "tables/";
 
-    /** Whether an object is in one of the folders {@link #CONTENTS}. */
+    /** Whether an object holds file contents: it is in one of the folders {@link #CONTENTS}. */
     static boolean isContents(String name) {
         return CONTENTS.stream().anyMatch(name::startsWith);
     }

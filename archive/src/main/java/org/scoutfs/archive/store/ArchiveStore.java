@@ -155,7 +155,7 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Opens a store with a given way to compute its reserve.
+     * Opens a store with a given way to compute its reserve, the free space that is kept for control data.
      *
      * @param reserves returns the reserve for the storage that has the contents
      */
@@ -216,12 +216,18 @@ public final class ArchiveStore implements AutoCloseable {
         return layout.reusesNames();
     }
 
-    /** Returns the layout of the contents. If a direct call to it fails, nothing checks that the store is present. */
+    /**
+     * Returns the layout of the contents. Unlike this class, the layout does not check after a failure that the store
+     * is still at its place.
+     */
     public Layout layout() {
         return layout;
     }
 
-    /** Returns the store's {@link LayoutKind} if that implements the interface {@code job}, otherwise {@code usual}. */
+    /**
+     * Returns a special implementation of the interface {@code job} for this kind of store: its {@link LayoutKind}, if
+     * that implements the interface. Otherwise returns {@code usual}.
+     */
     public <T> T implementationOf(Class<T> job, T usual) {
         return job.isInstance(kind) ? job.cast(kind) : usual;
     }
@@ -470,8 +476,8 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Opens an object like {@link #open(CopyLocation)}, for a caller that only needs its checksums. Those of a large
-     * object are read from the copy of its table, so the object itself is not read.
+     * Opens an object for a caller that only needs its checksums. Those of a large object are read from the separate
+     * copy of its checksum table, so the object itself is not read.
      */
     public StoredObject openTable(CopyLocation location) throws IOException {
         return open(location, layout::openTable);
@@ -483,7 +489,9 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectBytes open(CopyLocation location) throws IOException;
     }
 
-    /** Opens an object like {@link #open(CopyLocation)}, but through a given method of the {@link #layout}. */
+    /**
+     * Opens an object and verifies its table of checksums. Its bytes come from a given method of the {@link #layout}.
+     */
     public StoredObject open(CopyLocation location, Opener opener) throws IOException {
         ObjectBytes bytes;
         try {
@@ -583,8 +591,8 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Returns the times at which programs have read files. Unlike {@link #uses}, they only decide the order in which
-     * files are released.
+     * Returns the times at which programs have read files. They only decide the order in which files are released,
+     * whereas {@link #uses} keep files from being released soon.
      */
     public RecentUses reads() {
         return reads;

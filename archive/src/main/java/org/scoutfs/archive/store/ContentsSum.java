@@ -60,7 +60,7 @@ public final class ContentsSum {
         try {
             return ((MessageDigest) digest.clone()).digest();
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
+            throw new IllegalStateException("the JDK's SHA-256 cannot be cloned", e);
         }
     }
 

@@ -203,7 +203,8 @@ final class FileLayout implements Layout {
         @Override
         public CopyLocation finish(ObjectName name, byte[] table) throws IOException {
             if (channel.size() < length) {
-                // The footer ends with zeros, which were left out.
+                // Write the last byte so that the file gets its full length: the footer ends with zeros, which were
+                // left out.
                 writeFully(ByteBuffer.allocate(1), length - 1);
             }
             activity.run(() -> channel.force(true));

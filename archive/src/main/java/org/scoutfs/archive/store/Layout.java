@@ -76,14 +76,17 @@ public interface Layout {
     }
 
     /**
-     * Opens a copy like {@link #open}, but one that no file of the volume refers to any more, so that staging cannot
-     * load it.
+     * Opens a copy that only earlier states need. No file of the volume refers to it, so it cannot be loaded from its
+     * medium by staging a file.
      */
     default ObjectBytes openEarlier(CopyLocation location) throws IOException {
         return open(location);
     }
 
-    /** Requests that a copy is loaded from its medium, so that {@link #openEarlier} can read it. */
+    /**
+     * Requests that a copy that only earlier states need is loaded from its medium, so that {@link #openEarlier} can
+     * read it.
+     */
     default void loadEarlier(CopyLocation location) throws IOException {}
 
     /** Drops cached data about the store, which another process may have changed. */

@@ -34,7 +34,10 @@ public final class MovedObjects {
 
     private final ObjectStorage storage;
 
-    /** Caches the list that was read last, because neighbours in a pack are usually requested together. */
+    /**
+     * Caches the moves of the pack whose list was read last, because neighbours in a pack are usually requested
+     * together.
+     */
     private volatile Map.Entry<String, Map<Long, CopyLocation.Part>> last = Map.entry("", Map.of());
 
     /**

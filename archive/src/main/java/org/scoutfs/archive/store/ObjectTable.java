@@ -33,7 +33,7 @@ public final class ObjectTable {
         this.name = new ObjectName(ino, version, Digests.hex(Digests.sha256().digest(bytes)));
     }
 
-    /** Returns the name of the object that has this table. */
+    /** Returns the name of the object that ends with this checksum table. The name contains the table's digest. */
     public ObjectName name() {
         return name;
     }

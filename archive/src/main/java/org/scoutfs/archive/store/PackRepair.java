@@ -77,7 +77,8 @@ final class PackRepair {
         long end = patches.lastKey() + patches.lastEntry().getValue().length;
         if (written != null && there.bytes() < written.bytes() && written.bytes() <= PackWriter.MAX_BYTES) {
             long index = written.bytes() - written.table().length;
-            // The pack must keep all bytes that it still has, whatever the copy of its index says.
+            // Restore only the part of the index beyond the pack's end: the bytes that the pack still has must stay,
+            // whatever the copy of its index says.
             long from = Math.max(index, there.bytes());
             if (index >= end) {
                 patches.put(from, Arrays.copyOfRange(written.table(), (int) (from - index), written.table().length));

@@ -69,8 +69,8 @@ final class PackedLayout implements Layout {
         Form form = form(file);
         String suffix = form == Form.BLOCKS ? BLOCKS_SUFFIX : "";
         String name = LargeName.of(file).toString();
-        // An existing object of that name may have other contents, from another history, and prune may be about to
-        // remove it.
+        // If the name is taken, add a unique suffix: the existing object may have other contents, from another history,
+        // and prune may be about to remove it.
         if (storage.info(name + suffix) != null) {
             name += "-" + unique.get();
         }
@@ -82,7 +82,10 @@ final class PackedLayout implements Layout {
         return new ObjectWriter(file, form, target, reserve);
     }
 
-    /** Chooses the form of a file's object. A small file always gets FULL, which {@link ObjectName#isOf} relies on. */
+    /**
+     * Chooses how a file's object stores holes and zeros. A small file always gets FULL, which leaves nothing out;
+     * {@link ObjectName#isOf} relies on that.
+     */
     private Form form(FileVersion file) throws IOException {
         Form plain = file.holeBytes() < ArchiveStore.PART_BYTES ? Form.FULL : Form.SPARSE;
         long saved = (plain == Form.FULL ? file.size() : file.maxStoredBytes()) - file.dataBytes();
@@ -143,7 +146,10 @@ final class PackedLayout implements Layout {
         }
     }
 
-    /** Returns the location of an object outside a pack, with the name computed from the object's table. */
+    /**
+     * Returns the location of an object outside a pack. Its {@link ObjectName} contains the digest of the checksum
+     * table at the object's end, so this reads that table.
+     */
     CopyLocation identify(ObjectStorage.Info object, long ino, long version) throws IOException {
         CopyLocation.Part part = new CopyLocation.Part(object.name(), 0, object.bytes());
         return new CopyLocation(

@@ -78,7 +78,7 @@ final class Reserve {
         }
     }
 
-    /** Whether only the reserve is left, so that no more contents fit. */
+    /** Whether only the space that is kept for control data is left, so that no more contents fit. */
     boolean isReached() {
         return room().forContentsBytes() < DataBlocks.BLOCK_BYTES;
     }
@@ -89,7 +89,7 @@ final class Reserve {
      * @throws IOException if they would use part of the reserve
      */
     void requireRoom(long bytes) throws IOException {
-        // A small object takes a whole block.
+        // Count at least one block, because even a small object takes a whole one.
         long needed = Math.max(bytes, DataBlocks.BLOCK_BYTES);
         if (uncheckedBytes.addAndGet(-needed) >= 0) {
             return;

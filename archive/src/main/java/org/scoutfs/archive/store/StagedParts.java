@@ -32,7 +32,7 @@ public final class StagedParts {
         this.remote = storage.isRemote();
     }
 
-    /** Returns the list of this process, for saving it. */
+    /** Returns the times at which this process found staged parts sound, so that the caller can save them. */
     public RecentUses times() {
         return times;
     }
@@ -43,7 +43,9 @@ public final class StagedParts {
         }
     }
 
-    /** Reads the lists of other processes, unless that was done a moment ago. */
+    /**
+     * Reads from the store which parts other processes have staged and found sound, unless that was done a moment ago.
+     */
     public void refresh(long nowSeconds) throws IOException {
         if (remote && Math.abs(nowSeconds - loadedSeconds.get()) >= RELOAD_SECONDS) {
             times.load(nowSeconds - TRUST_SECONDS);

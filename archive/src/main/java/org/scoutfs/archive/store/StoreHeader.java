@@ -100,8 +100,8 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
     }
 
     /**
-     * Returns the name of an empty object among the contents. Its presence identifies their place without reading
-     * anything.
+     * Returns the name of an empty object among the contents, which contains the store's id. Its presence shows that a
+     * place holds this store's contents, without reading any object.
      */
     String contentsIdObject() {
         return LargeName.PREFIX + "store-" + HexFormat.of().toHexDigits(id);

@@ -28,11 +28,12 @@ import org.scoutfs.archive.storage.ObjectStorage;
  * </pre>
  */
 public record StoreHistory(String token, String repair, List<Integer> begins, long checksSeq, StorePosition position) {
-    /** Stands for a {@code history} object that cannot be parsed. No volume has its token. */
+    /** Stands for a {@code history} object that cannot be parsed. It matches no volume, so a new history begins. */
     public static final StoreHistory DAMAGED = new StoreHistory("damaged", "none", List.of(), StorePosition.START);
 
     /**
-     * The token of a store that was rebuilt from its cartridges and has not been used since. No volume has this token.
+     * The history token of a store that was rebuilt from its cartridges and has not been used since. It matches no
+     * volume, so a new history begins.
      */
     public static final String REBUILT = "rebuilt";
 

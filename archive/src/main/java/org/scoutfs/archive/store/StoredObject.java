@@ -14,7 +14,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
     private final ObjectFooter footer;
     private final PartTable table;
 
-    /** The table with the footer, as the object has it. */
+    /** The last bytes of the object: its checksum table and its footer. */
     private final byte[] end;
 
     private final Ahead<MemorySegment> ahead;
@@ -70,7 +70,10 @@ public final class StoredObject implements PartSource, AutoCloseable {
         }
     }
 
-    /** Computes the name of an object from its table, without verifying the table. */
+    /**
+     * Computes the name of an object, which contains the digest of the checksum table at its end. Does not verify the
+     * table.
+     */
     static ObjectName name(ObjectBytes bytes, long ino, long version) throws IOException {
         byte[] table = table(bytes, footer(bytes, ino, version));
         return new ObjectName(ino, version, Digests.hex(Digests.sha256().digest(table)));
@@ -121,7 +124,8 @@ public final class StoredObject implements PartSource, AutoCloseable {
         int entryBytes = footer.form().entryBytes;
         long bytes = stored * entryBytes + Long.BYTES + ObjectFooter.BYTES;
         long contents = length - bytes;
-        // In the form SPARSE only the last part may be shorter.
+        // Check that the contents are long enough for the number of parts. In the form SPARSE all parts but the last
+        // have the full size.
         boolean enough = footer.form() == ObjectFooter.Form.BLOCKS || contents > (stored - 1) * ArchiveStore.PART_BYTES;
         boolean fits = stored >= 0
                 && contents >= 0
@@ -247,7 +251,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
                 && (stored == to.byteSize() || DataBlocks.expand(to, stored));
     }
 
-    /** Returns the table with the footer, which the caller must not change. */
+    /** Returns the last bytes of the object: its checksum table and its footer. The caller must not change them. */
     byte[] end() {
         return end;
     }
@@ -258,7 +262,10 @@ public final class StoredObject implements PartSource, AutoCloseable {
                 && (table.next(part) == part ? table.matches(part, Digests.of(contents)) : Digests.isZero(contents));
     }
 
-    /** Calls {@link #readPart(long, MemorySegment)}. */
+    /**
+     * Reads and verifies a part, for callers that have its number as an int: see {@link #readPart(long,
+     * MemorySegment)}.
+     */
     public MemorySegment readPart(int part, MemorySegment buffer) throws IOException {
         return readPart((long) part, buffer);
     }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
- * Rewrites the {@linkplain TableCopy copies of tables} that are lost or no longer describe their objects. Such a copy
- * holds the server's checksum, which vouches for the object once it is cold. So the checksum is recorded only after the
- * whole object was found sound. Thread-safe.
+ * Rewrites the separate {@linkplain TableCopy copies of the checksum tables} of objects, if they are lost or no longer
+ * describe their objects. Such a copy also holds the server's checksum, which vouches for the object once it is cold.
+ * So that checksum is recorded only after the whole object was found sound. Thread-safe.
  */
 public final class TableCopies {
     private final ArchiveStore store;
@@ -58,7 +58,7 @@ public final class TableCopies {
     }
 
     /**
-     * Writes a new copy of the table of an object outside a pack.
+     * Writes a new separate copy of the checksum table of an object outside a pack.
      *
      * @param read the object, all of whose parts were found sound since {@link #findStale} was called
      */

@@ -26,8 +26,8 @@ record TableCopy(long bytes, String checksum, byte[] table) {
     private static final int MAX_LINE_BYTES = 512;
 
     /**
-     * Whether an object outside a pack gets a copy of its table. A large one always does. A small one does if the
-     * server has a checksum, which is compared once the object is cold.
+     * Whether an object outside a pack gets a separate copy of its checksum table. A large one always does. A small one
+     * does if the server has a checksum, which is compared once the object is cold.
      */
     static boolean isKept(long fileBytes, String checksum) {
         return fileBytes > PackWriter.FILE_BYTES || !checksum.isEmpty();

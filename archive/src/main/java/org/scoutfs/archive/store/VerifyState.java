@@ -38,8 +38,8 @@ public record VerifyState(
         /** The current round of reading copies. */
         READING,
         /**
-         * How far the current round has read the copies that only earlier states need, which follow the files. Only its
-         * position is used.
+         * How far the current round has read the copies that only earlier states need. It reads them after those of the
+         * current files. Only the position of this entry is used.
          */
         EARLIER,
         /** The last complete round of reading copies. */

@@ -217,7 +217,7 @@ public final class Catalogs {
                                 + " missed that restore, and has a later state, of %s: use it with --at @%d")
                         .formatted(time(origin), other.named.store, time(other.state), other.state.unixSeconds()));
             }
-            // A state that a restore has renewed has the seq 0.
+            // Do not compare the seqs if a restore has given the used state a newer time: its seq is then 0.
             if (used.state.seq() != 0 && other.state.seq() > used.state.seq()) {
                 remarks.accept(("the catalog in %s has an earlier time, %s, but has more changes. Unless the volume was"
                                 + " reset to an earlier state, a clock was wrong and that catalog is the newer one:"

@@ -26,7 +26,7 @@ public interface CopyAccess {
     CopyAccess CHECK = new CopyAccess() {
         @Override
         public void orderRestore(Copy copy, ColdObjectException cold) {
-            // A restore would be billed.
+            // Order nothing, because the provider would bill the restore.
         }
     };
 

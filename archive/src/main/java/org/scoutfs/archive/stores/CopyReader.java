@@ -55,8 +55,8 @@ public final class CopyReader implements PartSource, AutoCloseable {
     private @Nullable Copy last;
 
     /**
-     * A copy, with its open object and its buffer. A source that the reader has abandoned belongs to the call that
-     * still runs on it.
+     * A copy that is being read, with its open object and its buffer. If the reader stops waiting for a slow call, that
+     * call owns the source from then on.
      */
     private static final class Source {
         final Copy copy;
@@ -94,7 +94,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
                         StoredObject _ = object) {
                     buffer = MemorySegment.NULL;
                 } catch (IOException e) {
-                    // Nothing is lost, because the object was only read.
+                    // A failure to close is ignored. Nothing is lost, because the object was only read.
                 }
             }
         }
@@ -161,7 +161,9 @@ public final class CopyReader implements PartSource, AutoCloseable {
         return table.storedBytes();
     }
 
-    /** Returns {@link StoredObject#dataBytes} of the copy that was opened first. */
+    /**
+     * Returns the size of the contents without holes and omitted blocks of zeros, in the copy that was opened first.
+     */
     public long dataBytes() {
         return table.dataBytes();
     }

@@ -92,12 +92,15 @@ public final class Inheritance {
         return storage;
     }
 
-    /** Returns the number of the group that an inode belongs to. Each group has one list. */
+    /**
+     * Returns the number of the group of neighbouring inodes that an inode belongs to. Each group has one list that
+     * maps the retired store's copies to the heir's.
+     */
     public static long group(long ino) {
         return ino >>> GROUP_BITS;
     }
 
-    /** Returns the key under which the lists have a copy of the retired store. */
+    /** Returns the key by which a copy in the retired store is looked up to find the heir's copy. */
     public static String key(ArchiveRecord ofRetired) {
         return ofRetired.object().toString();
     }
@@ -122,7 +125,10 @@ public final class Inheritance {
         return known.getValue().get(key(ofRetired));
     }
 
-    /** Returns the heir's records for one group of inodes, by {@link #key}. */
+    /**
+     * Returns the heir's records for one {@linkplain #group group} of inodes, by the {@link #key} of the retired
+     * store's copy.
+     */
     public Map<String, ArchiveRecord> list(long group) throws IOException {
         String name = LISTS_FOLDER + HexFormat.of().toHexDigits(group);
         Map<String, ArchiveRecord> records = new TreeMap<>();

@@ -65,7 +65,7 @@ public final class StoreOpener {
         });
     }
 
-    /** Opens the usable stores of the settings that were not named. */
+    /** Opens the usable stores that the volume's settings list, except those that the user has already named. */
     public StoreOpener openKnown(ArchiveSettings settings) throws FsException, IOException {
         open(settings.stores().stream()
                 .filter(store -> store.state().isUsable() && !placesById.containsKey(store.id()))

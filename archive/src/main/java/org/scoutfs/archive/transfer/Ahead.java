@@ -57,8 +57,8 @@ public final class Ahead<T> implements AutoCloseable {
     }
 
     /**
-     * Starts the steps after the given one. The link's depth limits their number, so that results do not pile up for a
-     * slow caller.
+     * Starts the steps after the given one. Their number is limited to about as many transfers as the link allows in
+     * flight, so that results do not pile up for a slow caller.
      */
     private void startAfter(long step) {
         for (long next = steps.next(step + 1); next >= 0 && started.size() <= link.depth(); ) {

@@ -14,7 +14,7 @@ final class Depth {
     static final int MAX = 64;
 
     /**
-     * The depth grows while transfers take less than this multiple of their best time. It shrinks above
+     * More transfers are allowed in flight while they take less than this multiple of their best time, and fewer above
      * {@link #SHRINK_ABOVE}.
      */
     private static final int GROW_BELOW = 2;
@@ -22,8 +22,8 @@ final class Depth {
     private static final int SHRINK_ABOVE = 3;
 
     /**
-     * The depth grows only while transfers take less than this. They must be short, because a program that begins to
-     * wait shares the link with them.
+     * More transfers are allowed in flight only while each takes less than this. They must be short, because a program
+     * that begins to wait shares the link with them.
      */
     private static final long GROW_BELOW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -46,16 +46,17 @@ final class Depth {
     }
 
     /**
-     * Adjusts the depth to the time that a transfer took.
+     * Adjusts how many transfers may be in flight, given the time that one took.
      *
-     * @param startDepth the depth when the transfer began
+     * @param startDepth that limit when the transfer began
      * @param wasFull whether another transfer was refused while this one ran
      */
     void adjust(long bytes, long nanos, int startDepth, boolean wasFull) {
         long counted = Math.max(SMALL_BYTES, bytes);
         int size = Long.numberOfLeadingZeros(counted);
         double cost = (double) Math.max(1, nanos) / counted;
-        // At the minimum depth our own transfers cause no queueing, so the time is that of the link itself.
+        // With the fewest transfers in flight they cause no queueing, so this time is that of the link itself and
+        // replaces the earlier measurements.
         boolean anew = best[size] == 0 || startDepth == MIN;
         recent[size] = anew ? cost : recent[size] + (cost - recent[size]) / 4;
         best[size] = anew ? cost : Math.min(best[size], recent[size]);

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The {@link Ahead.Steps} of a list: each item is a step, and its index is the step's number.
+ * Lets {@link Ahead} process the items of a list in the background before they are needed. Each item is a step, and its
+ * index is the step's number.
  *
  * @param bytes returns how many bytes an item transfers. An item with 0 bytes or more than 64 MiB is not run ahead.
  */

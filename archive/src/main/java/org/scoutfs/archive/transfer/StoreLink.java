@@ -15,7 +15,8 @@ import org.scoutfs.host.Host;
  */
 public final class StoreLink {
     /**
-     * The number of slots that can always be {@linkplain #take taken}, regardless of the depth and the memory budget.
+     * The number of transfers that {@link #take} always lets run, regardless of the limit on transfers in flight and
+     * the memory budget.
      */
     private static final int ASSURED_SLOTS = 4;
 
@@ -34,7 +35,7 @@ public final class StoreLink {
     private int runningAwaited;
     private int waiting;
     private long reservedBytes;
-    /** The number of times that a transfer could not start because the link was at its depth. */
+    /** The number of times that a transfer could not start because the most allowed were already in flight. */
     private long refusals;
 
     /** The work of one transfer, which runs in a slot. */
@@ -97,7 +98,10 @@ public final class StoreLink {
             return unused;
         }
 
-        /** Reports that the transfer has succeeded, so that the link can adjust its depth to the time that it took. */
+        /**
+         * Reports that the transfer has succeeded, so that the link can use its duration to adjust how many transfers
+         * may be in flight.
+         */
         public void moved(long movedBytes) {
             lock.lock();
             try {
@@ -155,8 +159,8 @@ public final class StoreLink {
     }
 
     /**
-     * Waits for a slot with the given amount of memory. These callers have priority over those of {@link #tryTake},
-     * unless a program waits for the latter.
+     * Waits for a slot: the right to run one transfer with the given amount of memory. Callers that wait here have
+     * priority over those of {@link #tryTake}, unless a program waits for the latter.
      */
     public Slot take(long bytes) throws InterruptedIOException {
         lock.lock();
@@ -177,7 +181,7 @@ public final class StoreLink {
         }
     }
 
-    /** Returns a slot with the given amount of memory, or null if none is free now. */
+    /** Returns a slot, the right to run one transfer with the given amount of memory; null if none is free now. */
     public @Nullable Slot tryTake(long bytes, boolean awaited) {
         lock.lock();
         try {
@@ -188,8 +192,8 @@ public final class StoreLink {
     }
 
     /**
-     * Reserves memory for a slot if the depth and the budget allow it. One link leaves a quarter of the budget to the
-     * others, and an eighth is kept for transfers that programs wait for.
+     * Reserves memory for a transfer, if the limit on transfers in flight and the memory budget allow it. One link
+     * leaves a quarter of the budget to the others, and an eighth is kept for transfers that programs wait for.
      */
     private boolean reserve(long bytes, boolean awaited) {
         if ((awaited ? runningAwaited : running) >= depth.get()) {
@@ -202,7 +206,10 @@ public final class StoreLink {
                 && budget.reserve(bytes, awaited ? total : total - forPrograms);
     }
 
-    /** Returns a slot for the work of the current thread, or null if none is free now or the link is serial. */
+    /**
+     * Returns a slot, the right to run one background transfer for the current thread; null if none is free now, or if
+     * this link starts no threads.
+     */
     public @Nullable Slot tryTake(long bytes) {
         return host == null ? null : tryTake(bytes, Awaited.isNow());
     }

@@ -5,7 +5,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Work that runs in a slot on a thread of its own. The thread that started it waits for its result and closes it. */
+/**
+ * One upload or download that runs on a thread of its own, in a slot of a {@link StoreLink}. The thread that started it
+ * waits for its result and closes it.
+ */
 public final class Transfer<T> implements AutoCloseable {
     private final StoreLink.Slot slot;
     private final FutureTask<T> task;

@@ -32,9 +32,9 @@ public final class BatchReads {
     private BatchReads() {}
 
     /**
-     * Describes the copies of a verification to its queue.
+     * Describes the copies to verify to the queue that shares them with other hosts.
      *
-     * @param shared whether movers can read this store
+     * @param shared whether the agents of other hosts can read this store
      * @param noted the files for which the store has damage notes
      */
     record Items(boolean shared, Set<Long> noted) implements SharedQueue.Items<CurrentCopy> {
@@ -49,8 +49,8 @@ public final class BatchReads {
         }
 
         /**
-         * Returns whether a mover may verify a copy. A mover reports only that a copy is intact, so the copy must have
-         * no checksum to add, no holes to count, and no damage note.
+         * Returns whether another host's agent may verify a copy. It reports only that a copy is intact, so the copy
+         * must have no checksum to add, no holes to count, and no damage note.
          */
         @Override
         public boolean isMovable(CurrentCopy copy) {

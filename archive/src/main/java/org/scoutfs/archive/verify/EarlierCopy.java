@@ -77,7 +77,10 @@ record EarlierCopy(CopyLocation location, long size, CatalogState state, List<Tw
                 Objects.requireNonNull(ObjectName.parse(words[at])), CopyLocation.Part.parse(words[at + 1]));
     }
 
-    /** Merges two entries for the same copy, keeping the later state and the twins of both. */
+    /**
+     * Merges two entries for the same copy, keeping the later state and the other copies of this data version that
+     * either knows.
+     */
     EarlierCopy mergedWith(EarlierCopy other) {
         return new EarlierCopy(
                 location,

@@ -98,7 +98,8 @@ final class EarlierListing {
             if (file == null) {
                 into.add(copy);
             } else if (!isVerifiedWithFile(file, copy.location())) {
-                // A repair of the file may have put the same contents at a new location.
+                // The file's current records count as sources for a repair too, because an earlier repair may have put
+                // the same contents at a new location.
                 List<EarlierCopy.Twin> twins = new ArrayList<>(copy.twins());
                 twinStores.forEach(other -> addTwin(copy.location(), file.recordsByStore.get(other.id()), twins));
                 into.add(new EarlierCopy(copy.location(), copy.size(), copy.state(), twins));

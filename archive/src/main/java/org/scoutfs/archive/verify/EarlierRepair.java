@@ -34,16 +34,22 @@ final class EarlierRepair {
     interface Outcomes {
         void replaced(Lost<EarlierCopy> damaged) throws IOException;
 
-        /** Called if a twin is in cold storage, and its restore was ordered. */
+        /**
+         * Called if the repair must wait, because the other copy that it would read is in cold storage. Its restore was
+         * ordered.
+         */
         void waits(EarlierCopy copy) throws IOException;
 
         void lost(Lost<EarlierCopy> damaged, String why) throws IOException;
     }
 
-    /** Uses the contents of a twin. */
+    /** Uses another copy of the same data version to repair a damaged copy. */
     @FunctionalInterface
     private interface Use {
-        /** Returns false if the twin's contents differ from those that the damaged copy should have. */
+        /**
+         * Uses another copy for the repair. Returns false if its contents differ from those that the damaged copy
+         * should have.
+         */
         boolean succeeds(StoredObject twin) throws IOException;
     }
 
@@ -112,7 +118,10 @@ final class EarlierRepair {
         return same;
     }
 
-    /** Tries the twins of a copy one after another. If none can be used, reports the outcome and returns false. */
+    /**
+     * Tries to repair a copy from each other copy of its data version in turn. If none can be used, reports the outcome
+     * and returns false.
+     */
     private boolean useTwin(Lost<EarlierCopy> damaged, Use use) throws IOException {
         String why = NO_TWIN;
         Map<ArchiveStore, String> cold = new LinkedHashMap<>();

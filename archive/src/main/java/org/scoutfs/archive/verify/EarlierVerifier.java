@@ -183,7 +183,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             return true;
         } catch (ColdObjectException e) {
             if (!options.restoreCold()) {
-                // The object has become cold since it was checked.
+                // The object has become cold since it was checked, so it is counted as cold and not read.
                 count(new Counts(0, 0, 1, 0, 0));
                 return true;
             }
@@ -258,7 +258,10 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         return cold.added() + notFound.added() > 0;
     }
 
-    /** Verifies the postponed copies: those that wait for a restore from cold storage, or for a rebuilt move list. */
+    /**
+     * Verifies the postponed copies: those that wait for a restore from cold storage, and those that must be searched
+     * for in all packs.
+     */
     void finish() throws IOException, InterruptedException {
         awaitCold();
         moves.rebuild();

@@ -37,7 +37,10 @@ final class LostMoves {
         this.log = log;
     }
 
-    /** Adds an unreadable copy to the search and returns true, if a lost or damaged move list may be the cause. */
+    /**
+     * Queues an unreadable copy for the search through all packs and returns true, if its pack is gone. The list of
+     * where prune has moved the copy may then be lost or damaged.
+     */
     boolean add(CopyLocation location) throws IOException {
         CopyLocation.Part part = location.in();
         if (part == null
@@ -51,7 +54,10 @@ final class LostMoves {
         return true;
     }
 
-    /** Searches all packs for the added copies, and writes the locations that it finds into the move lists. */
+    /**
+     * Searches all packs for the missing copies that were added, and writes their new locations into the lists in
+     * {@code moved/}.
+     */
     void rebuild() throws IOException {
         SortedLines added = missingCopies;
         missingCopies = null;
@@ -86,7 +92,7 @@ final class LostMoves {
         try {
             return PackIndex.read(store.storage(), pack);
         } catch (IOException e) {
-            // The pack is damaged, is cold without a copy of its index, or was pruned just now.
+            // The pack is skipped: it is damaged, is cold without a copy of its index, or was pruned just now.
             store.checkPresent();
             return List.of();
         }

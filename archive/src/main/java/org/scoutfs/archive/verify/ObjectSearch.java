@@ -139,8 +139,8 @@ final class ObjectSearch {
     }
 
     /**
-     * Sorts the copies of a pack that failed its check. In a truncated warm pack, the copies before the cut can still
-     * be read. Returns false if the pack is missing.
+     * Adds each copy of a pack that failed its check to the result, as failed or readable: in a truncated warm pack,
+     * the copies before the cut can still be read. Returns false if the pack is missing.
      */
     private <T> boolean checkDamagedPack(
             List<Located> copies, ObjectException why, Function<Located, T> copyOf, Found<T> found) throws IOException {

@@ -49,7 +49,7 @@ final class PresentCopies {
         this.restoreCold = restoreCold;
     }
 
-    /** Returns how many of the copies that were only compared are on suspect media. */
+    /** Returns how many copies on suspect cartridges were checked against the indexes, without being read. */
     long suspect() {
         return suspect;
     }
@@ -96,7 +96,8 @@ final class PresentCopies {
     }
 
     /**
-     * Verifies a copy on tape against the indexes. An intact index does not cancel an earlier read failure.
+     * Checks a copy on tape against the tape store's indexes, without reading it. An intact index does not cancel an
+     * earlier read failure.
      *
      * @return whether a damage note for the copy may be removed
      */
@@ -129,8 +130,8 @@ final class PresentCopies {
     record Read(CopyLocation location, long size, long dataBytes, String sha256) {}
 
     /**
-     * Reads a copy ahead of time, if its record has a checksum and its table needs no renewal. It records nothing. May
-     * be called from any thread.
+     * Reads a copy ahead of time, if its record has a checksum and its checksum table in {@code tables/} need not be
+     * rewritten. It records nothing. May be called from any thread.
      *
      * @return empty if the copy must be read again in the normal way, which also reports any error
      */

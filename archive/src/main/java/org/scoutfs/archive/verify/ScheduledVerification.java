@@ -43,8 +43,8 @@ public final class ScheduledVerification {
     private static final long SHARED_STEP_BYTES = 4L << 30;
 
     /**
-     * The number of objects after which one run stops searching, which takes some minutes. {@link #MAX_SEARCHED_FILES}
-     * limits the files likewise.
+     * The number of objects after which one run stops searching for missing ones. Checking this many takes some
+     * minutes. {@link #MAX_SEARCHED_FILES} limits the files likewise.
      */
     private static final long MAX_SEARCHED_OBJECTS = 100_000;
 
@@ -145,7 +145,10 @@ public final class ScheduledVerification {
         return round == null ? new VerifyRound(clock.wallTime().seconds(), volume.stableSeq()) : round;
     }
 
-    /** Returns the next index entries of a round; empty at its end. */
+    /**
+     * Returns the next files to check in a round (one pass over all files), as entries of the index of changed files;
+     * empty at the round's end.
+     */
     private List<SeqEntry> next(VerifyRound round) throws FsException {
         return volume.changed(round.next(), STEP_FILES).stream()
                 .filter(entry -> entry.seq() <= round.lastSeq())
@@ -245,8 +248,8 @@ public final class ScheduledVerification {
     }
 
     /**
-     * Returns the position among the earlier copies. A saved position is valid only for the round of reading in which
-     * it was saved.
+     * Returns how far the reading has got among the copies that only earlier states need. A saved position is valid
+     * only for the round (the pass over all copies) in which it was saved.
      */
     private VerifyRound earlierRound() {
         VerifyRound saved = state.round(Part.EARLIER);
@@ -321,9 +324,9 @@ public final class ScheduledVerification {
     }
 
     /**
-     * Verifies the files of one step, and advances the round.
+     * Verifies one batch of files, and advances the position of the reading past them.
      *
-     * @param stale whether the copies must be looked up again, because an earlier step may have taken hours
+     * @param stale whether the copies must be looked up again, because an earlier batch may have taken hours
      */
     private void step(List<SeqEntry> entries, Map<Long, CurrentCopy> copies, boolean stale)
             throws FsException, IOException, InterruptedException {

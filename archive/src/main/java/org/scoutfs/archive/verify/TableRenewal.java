@@ -16,9 +16,10 @@ import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.error.Reason;
 
 /**
- * Keeps {@code tables/} up to date for the objects that verification reads. It records the server's new checksum of a
- * rewritten object and, in a repair, also replaces lost or damaged tables. It also counts the rewritten objects that
- * stay unread. A failure here never makes a copy count as damaged. Not thread-safe.
+ * Keeps the copies of checksum tables in {@code tables/} up to date for the objects that verification reads. It records
+ * the server's new checksum of a rewritten object (one that was copied to another storage class or bucket) and, in a
+ * repair, also replaces lost or damaged tables. It also counts the rewritten objects that stay unread. A failure here
+ * never makes a copy count as damaged. Not thread-safe.
  */
 final class TableRenewal {
     private static final int MAX_KNOWN_PACKS = 10_000;
@@ -44,12 +45,18 @@ final class TableRenewal {
         T run() throws IOException;
     }
 
-    /** Returns whether the table of an object outside a pack must be renewed. May be called from any thread. */
+    /**
+     * Returns whether an object outside a pack needs a new copy of its checksum table in {@code tables/}. May be called
+     * from any thread.
+     */
     boolean isStale(CopyLocation location) throws IOException {
         return !location.isInPack() && findStale(location) != null;
     }
 
-    /** Runs the read of an open object, and renews the object's table if the read succeeds and the table is stale. */
+    /**
+     * Runs the read of an open object. If it succeeds, rewrites the copy of the object's checksum table in
+     * {@code tables/} if that is stale.
+     */
     <T> T read(CopyLocation location, StoredObject object, Reading<T> reading) throws IOException {
         ObjectStorage.Info stale = location.isInPack() ? null : findStale(location);
         T result = reading.run();
@@ -66,8 +73,8 @@ final class TableRenewal {
     }
 
     /**
-     * Renews a pack's table, if necessary, after a group of its copies was read. A pack that has shown damage keeps its
-     * table.
+     * Rewrites the copy of a pack's table in {@code tables/}, if it is stale, after a group of the pack's files was
+     * read. Does nothing if any of them was damaged.
      */
     void afterGroupRead(SmallObjects group, List<SmallObjects.Contents> sound) throws IOException {
         if (sound.size() == group.locations().size()) {
@@ -75,7 +82,9 @@ final class TableRenewal {
         }
     }
 
-    /** Renews a pack's table, if necessary, after one of its copies was read. */
+    /**
+     * Rewrites the copy of a pack's table in {@code tables/}, if it is stale, after one of the pack's files was read.
+     */
     void afterReadInPack(CopyLocation location) throws IOException {
         ObjectStorage.Info stale = knownPacks.add(location.object()) ? findStale(location) : null;
         if (knownPacks.size() > MAX_KNOWN_PACKS) {
@@ -86,7 +95,8 @@ final class TableRenewal {
                 store.tables().renewPack(stale);
             }
         } catch (ObjectException | NoSuchFileException e) {
-            // The pack was pruned just now, or is damaged. Damage to a needed copy is reported when that copy is read.
+            // The pack was pruned just now, or is damaged, so its table is not rewritten. Damage to a needed copy is
+            // reported when that copy is read.
         } catch (IOException e) {
             stopWriting(e);
         }
@@ -108,8 +118,8 @@ final class TableRenewal {
     }
 
     /**
-     * Counts a copy that stays unread because its object was rewritten. Only the first one is logged, because a whole
-     * bucket may have been moved.
+     * Counts a cold copy that stays unverified because the server now reports another checksum for it, as after a move
+     * to another bucket. Only the first one is logged, because a whole bucket may have been moved.
      */
     void countUnverified(ObjectException why) {
         if (rewritten++ == 0) {

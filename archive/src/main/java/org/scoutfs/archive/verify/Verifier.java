@@ -415,7 +415,9 @@ public final class Verifier {
         return found;
     }
 
-    /** Returns the files whose copies are cold, and will only be compared. */
+    /**
+     * Returns the files whose copies are cold, and will be checked only by length and checksum instead of being read.
+     */
     Set<Long> unread(Collection<CurrentCopy> copies) throws IOException {
         return options.restoreCold
                 ? Set.of()
@@ -454,8 +456,8 @@ public final class Verifier {
     }
 
     /**
-     * Rebuilds the move lists, and verifies the postponed files again. A file whose copy is still not found is repaired
-     * like any other.
+     * Searches all packs for the copies whose own packs are gone, records where they are, and verifies their files
+     * again. A file whose copy is still not found is repaired like any other.
      */
     private void verifyAfterPackSearch() throws FsException, IOException, InterruptedException {
         InodeSet inos = Objects.requireNonNull(notFound);

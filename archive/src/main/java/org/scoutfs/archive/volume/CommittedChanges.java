@@ -67,12 +67,15 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
         return catalog.read(afterSeq, visitor);
     }
 
-    /** Calls {@link CommittedCatalog#changedInodes} for this volume. */
+    /**
+     * Returns up to {@code limit} inodes in the order of their last change of any kind, from {@code first} on, as of
+     * the last commit.
+     */
     public long[] changedInodes(SeqEntry first, int limit) throws FsException {
         return catalog.changedInodes(first.seq(), first.ino(), limit);
     }
 
-    /** Calls {@link CommittedCatalog#namelessFiles} for this volume. */
+    /** Returns the files among the first {@code limit} inodes that have no name, as of the last commit. */
     public List<NamelessFile> namelessFiles(int limit) throws FsException {
         return catalog.namelessFiles(limit);
     }

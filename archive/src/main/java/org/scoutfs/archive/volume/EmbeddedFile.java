@@ -55,8 +55,8 @@ final class EmbeddedFile implements VolumeFile {
         if (!Thread.currentThread().isVirtual()) {
             return Attempt.to("read the file", () -> vfs.read(file, offset, to));
         }
-        // For a virtual thread, another thread may do the device read, and it cannot use memory that is confined to
-        // this one.
+        // Read into a heap buffer: for a virtual thread, another thread may do the device read, and it cannot use
+        // memory that is confined to this one.
         MemorySegment bytes = MemorySegment.ofArray(new byte[(int) Math.min(to.byteSize(), MAX_BYTES)]);
         int count = Attempt.to("read the file", () -> vfs.read(file, offset, bytes));
         MemorySegment.copy(bytes, 0, to, 0, count);

@@ -158,7 +158,8 @@ final class FileBatches {
             if (IoctlFile.UNKNOWN.contains(e.errno())) {
                 unknown.add(BulkOrder.SYNC);
             } else if (e.errno() == Errno.EIO) {
-                // Lost writes are reported only once, so a second sync would hide this error.
+                // Throw instead of letting the caller sync in another way: lost writes are reported only once, so a
+                // second sync would hide this error.
                 throw e;
             }
             return false;

@@ -29,8 +29,8 @@ final class MountedFile implements VolumeFile {
     /**
      * Wraps an open file.
      *
-     * @param executed whether the file is open only for reading because it is being executed. Staging then moves blocks
-     *     into it.
+     * @param executed whether the file is open only for reading because it is being executed. Staging then cannot write
+     *     to it, and moves blocks into it from a temporary file.
      */
     MountedFile(MountedVolume volume, long ino, IoctlFile file, boolean executed) {
         this.ino = ino;

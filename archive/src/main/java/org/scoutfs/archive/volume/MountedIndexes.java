@@ -39,8 +39,8 @@ import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;
 import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
 /**
- * The indexes of a {@link MountedVolume}. It uses batch calls if the mount supports them, and otherwise calls for each
- * inode.
+ * The indexes of a {@link MountedVolume}. It handles many inodes with one call if the mount supports that, and
+ * otherwise one inode at a time.
  */
 final class MountedIndexes implements VolumeIndexes {
     private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
@@ -171,7 +171,8 @@ final class MountedIndexes implements VolumeIndexes {
     }
 
     /**
-     * Reads the marks without a batch call, because agents poll this, and the answer to a batch needs a 1 MiB buffer.
+     * Reads the root directory's marks with plain attribute calls. Agents poll this, and the call that handles many
+     * inodes at once needs a 1 MiB buffer for its answer.
      */
     @Override
     public Map<String, String> rootMarks(String prefix) throws FsException {
@@ -280,7 +281,7 @@ final class MountedIndexes implements VolumeIndexes {
                 Files.writeString(file, "1", StandardOpenOption.WRITE);
                 return;
             } catch (IOException e) {
-                // Without the debug file, the cache expires after ten seconds.
+                // Not an error: if the debug file cannot be written, the cache expires by itself after ten seconds.
             }
         }
     }

@@ -134,8 +134,8 @@ public final class MountedVolume implements Volume {
             if (e.errno() != Errno.ETXTBSY && e.errno() != Errno.EAGAIN) {
                 throw e;
             }
-            // The file is being executed, or a client has a delegation or lease on it. Blocks can still be moved into
-            // it.
+            // The file is being executed, or a client has a delegation or lease on it. Open it for reading only:
+            // staging can still move blocks into it.
             return new MountedFile(this, ino, openToRead(ino), true);
         }
     }
@@ -151,7 +151,7 @@ public final class MountedVolume implements Volume {
             if (e.errno() != Errno.EPERM) {
                 throw e;
             }
-            // O_NOATIME needs CAP_FOWNER.
+            // Retry without O_NOATIME, which needs CAP_FOWNER.
             return root.openInode(ino, flags | OpenFlags.O_NONBLOCK);
         }
     }
@@ -300,8 +300,8 @@ public final class MountedVolume implements Volume {
     }
 
     /**
-     * Syncs with a batch call if possible. For an fsync the kernel locks the directory, which a rename may hold until
-     * this agent has made room.
+     * Syncs with the daemon's own sync call if possible, and otherwise with fsync. For an fsync the kernel locks the
+     * directory, and a rename may hold that lock until this agent has made room.
      */
     @Override
     public void sync() throws FsException {

@@ -195,8 +195,8 @@ public interface Volume extends AutoCloseable {
     }
 
     /**
-     * Returns offline files in the directory of a file, as {@link org.scoutfs.bulk.Recalls#offlineSiblings} does; none
-     * if the mount does not support that.
+     * Returns completely offline files in the directory of a file, first those that a listing has after it; none if the
+     * mount does not support that.
      */
     default List<Long> offlineSiblings(long ino, int limit) throws FsException {
         return List.of();

@@ -20,7 +20,10 @@ import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 public interface VolumeIndexes {
     /** An entry of an index: an inode and the mark that it has. */
     record Marked(IndexMark mark, long ino) {
-        /** Returns the position before all entries of this kind whose first number is at least {@code high}. */
+        /**
+         * Returns the position before all entries of this kind of mark whose first sort key, {@link IndexMark#high}, is
+         * at least {@code high}.
+         */
         public static Marked first(IndexMark.Kind kind, long high) {
             return new Marked(new IndexMark(kind, high, 0), 0);
         }
@@ -50,7 +53,10 @@ public interface VolumeIndexes {
      */
     List<SeqEntry> changedInodes(SeqEntry first, int limit) throws FsException;
 
-    /** Returns the facts of these inodes, in the order of the list. Inodes without a name are left out. */
+    /**
+     * Returns the metadata and the archive's attributes of these inodes, in the order of the list. Inodes without a
+     * name are left out.
+     */
     List<FileFacts> facts(List<Long> inos, boolean withLinks, Failed failed) throws FsException;
 
     /**
@@ -69,7 +75,10 @@ public interface VolumeIndexes {
 
     List<XattrIndexEntry> index(XattrIndexEntry first, XattrIndexEntry last, int limit) throws FsException;
 
-    /** Returns up to {@code limit} entries of one index, starting at {@code first}. */
+    /**
+     * Returns up to {@code limit} inodes that have the same kind of mark as {@code first}, in the order of their index,
+     * starting at {@code first}.
+     */
     default List<Marked> marked(Marked first, int limit) throws FsException {
         IndexMark.Kind kind = first.mark.kind();
         return index(
@@ -81,7 +90,10 @@ public interface VolumeIndexes {
                 .toList();
     }
 
-    /** Returns up to {@code limit} totals whose names are at or after (a, b, c). */
+    /**
+     * Returns up to {@code limit} of the totals that the volume sums up from attributes. Each is named by three
+     * numbers; the list begins at or after the name (a, b, c).
+     */
     List<XattrTotal> totals(long a, long b, long c, int limit) throws FsException;
 
     /**

@@ -5,10 +5,12 @@ import static org.scoutfs.archive.AgentFixture.bytes;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.report.ArchiveTrouble;
 
 /** A volume comes back as a whole, as far as its store has it. */
 class BulkStageTest {
@@ -50,5 +52,20 @@ class BulkStageTest {
             stage.addAll();
             return stage.finish();
         }
+    }
+
+    @Test
+    void stagingInABatchEndsTheAlarmAboutLostContents() throws Exception {
+        RecallFixture f = new RecallFixture(dir, false);
+        f.run(() -> {
+            List<Long> inos = f.released(3, 100);
+            f.log.troubles().report(ArchiveTrouble.LOST, inos.getFirst(), "its cartridge was lost for a while");
+            try (BulkStage stage = new BulkStage(f.staging(f.volume).context(), false)) {
+                stage.addAll();
+                assertThat(stage.finish()).isZero();
+            }
+            assertThat(f.online(inos)).isEqualTo(inos);
+            assertThat(f.log.troubles().of(ArchiveTrouble.LOST)).isEmpty();
+        });
     }
 }

@@ -227,7 +227,8 @@ class ArchiveStoreTest {
 
     @Test
     void refusesWhatIsNoStoreOrHoldsSomething() throws IOException {
-        assertThatThrownBy(() -> ArchiveStore.open(dir.resolve("none"), 1)).hasMessageContaining("not an archive store");
+        assertThatThrownBy(() -> ArchiveStore.open(dir.resolve("none"), 1))
+                .hasMessageContaining("not an archive store");
         assertThatThrownBy(() -> TestStores.createVersion1(root, 1, 1)).hasMessageContaining("already");
         Path used = Files.createDirectories(dir.resolve("used"));
         Files.writeString(used.resolve("something"), "");

@@ -92,7 +92,10 @@ public final class Cartridge {
         return length == Head.END;
     }
 
-    /** Writes the label of a new labelling, which erases all tar files on the cartridge. */
+    /**
+     * Writes a new label, with a different random id ({@link Label#labelling}), which erases all tar files on the
+     * cartridge.
+     */
     public Cartridge relabel(Label next) throws IOException {
         if (next.labelling() == label.labelling()) {
             throw new IllegalArgumentException("cartridge " + label.barcode() + " needs a new labelling: Label.create");

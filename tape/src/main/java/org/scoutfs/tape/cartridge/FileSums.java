@@ -15,7 +15,7 @@ final class FileSums {
 
     void beginPart(long offset) {
         hashHoleTo(offset);
-        // The first part is hashed once for both sums.
+        // The first part needs no hash of its own, because the hash of the whole file begins with the same bytes.
         part = offset == 0 && plain != null ? null : new Sha256();
     }
 

@@ -60,7 +60,10 @@ public record Label(String store, String barcode, long labelling, int blockBytes
         }
     }
 
-    /** Creates a label with a new random labelling. */
+    /**
+     * Creates a label with a new random {@code labelling}, the number that distinguishes it from earlier labels of the
+     * cartridge.
+     */
     public static Label create(Host host, String store, String barcode, int blockBytes) {
         return new Label(
                 store,

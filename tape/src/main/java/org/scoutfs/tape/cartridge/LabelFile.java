@@ -122,7 +122,7 @@ final class LabelFile {
         try {
             drive.spaceToEnd();
         } catch (TapeException e) {
-            // A tape that was never written has no mark for the end of data.
+            // Not finding the end of data is no failure here, because a tape that was never written has no mark for it.
             if (e.kind() != Kind.END_OF_DATA && !isNeverWritten(e)) {
                 throw e;
             }

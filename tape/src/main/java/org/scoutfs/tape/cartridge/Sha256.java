@@ -45,7 +45,7 @@ final class Sha256 {
         try {
             return HexFormat.of().formatHex(((MessageDigest) digest.clone()).digest());
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
+            throw new IllegalStateException("the JDK's SHA-256 cannot be cloned", e);
         }
     }
 }

@@ -104,7 +104,7 @@ final class TarFileWriter {
             try {
                 transfer.readFully(at, room);
             } catch (IOException e) {
-                // The reused buffer still holds bytes of other users' files.
+                // Zeroes the reused buffer, because it still holds bytes of other users' files.
                 room.fill((byte) 0);
                 transfer.failure = e;
                 return false;

@@ -302,7 +302,7 @@ public final class Drive implements Closeable {
                             answer.number(8, 8), (answer.u8(0) & 0x08) != 0 ? UNKNOWN : answer.number(16, 8)));
         }
         Optional<Answer> shortForm = unit.queryIfSupported(Command.READ_POSITION.cdb(), 20);
-        // the position is unknown, or has overflowed
+        // Returns nothing if the drive reports no position, or one that is unknown or has overflowed.
         if (shortForm.isEmpty() || (shortForm.get().u8(0) & 0x06) != 0) {
             return Optional.empty();
         }
@@ -384,7 +384,8 @@ public final class Drive implements Closeable {
         } catch (TapeException e) {
             boolean writes = cdb.command() == Command.WRITE || cdb.command() == Command.WRITE_FILEMARKS;
             if (writes) {
-                // The position counts as lost. Otherwise a later filemark could confirm a file that lacks a block.
+                // After a failed write the position counts as lost. Otherwise a later filemark could confirm a file
+                // that lacks a block.
                 positioned = false;
             }
             throw e;

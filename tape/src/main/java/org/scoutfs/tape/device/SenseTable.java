@@ -57,7 +57,8 @@ final class SenseTable {
                 .map(Row::meaning)
                 .findFirst()
                 .orElse(new Meaning(Kind.FAILED, Reaction.DRIVE));
-        // A deferred error must not be mistaken for one of the normal outcomes that callers handle themselves.
+        // Most deferred errors become a lost position, so that they are not mistaken for the normal outcomes that
+        // callers handle themselves.
         return switch (meaning.kind) {
             case MEDIUM_ERROR, END_OF_MEDIUM, NO_KEY -> meaning;
             default -> sense.deferred() ? new Meaning(Kind.POSITION_LOST, Reaction.NONE) : meaning;

@@ -40,7 +40,7 @@ final class Bay {
 
     boolean claimed;
 
-    /** The barcode of the cartridge for which the bay is claimed; otherwise empty. */
+    /** The barcode of the cartridge for which a thread has claimed this drive; otherwise empty. */
     String claimedFor = "";
 
     boolean mounted;

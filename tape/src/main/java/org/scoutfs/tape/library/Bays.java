@@ -39,7 +39,10 @@ final class Bays {
     final Alerts changerAlerts = new Alerts();
     final Spellings spellings = new Spellings();
 
-    /** Whether the inventory must be read again, because the spelling of one of its barcodes has changed. */
+    /**
+     * Whether the inventory must be read again, because one of its barcodes is now written differently, such as with
+     * its media id.
+     */
     final AtomicBoolean respelled = new AtomicBoolean();
 
     /**
@@ -75,7 +78,7 @@ final class Bays {
         }
     }
 
-    /** Makes a change under the lock, and then gives free bays to waiting requests. */
+    /** Makes a change under the lock, and then gives free drives to waiting requests. */
     void change(Runnable change) {
         List<String> toLog = read(() -> {
             change.run();
@@ -140,7 +143,8 @@ final class Bays {
     }
 
     /**
-     * Claims a bay for housekeeping, if the bay is free and the condition holds under the lock. Returns whether it did.
+     * Claims a drive for housekeeping, if the drive is free and the condition holds under the lock. Returns whether it
+     * did.
      */
     boolean claimIf(Bay bay, BooleanSupplier condition) {
         return read(() -> {
@@ -154,14 +158,14 @@ final class Bays {
         change(() -> free(bay));
     }
 
-    /** Ends the claim on a bay. Call it only inside {@link #change}. */
+    /** Ends a thread's exclusive claim on a drive. Call it only inside {@link #change}. */
     void free(Bay bay) {
         bay.claimed = false;
         bay.claimedFor = "";
         bay.mounted = false;
     }
 
-    /** Records which cartridge a bay holds. Call it only inside {@link #change}. */
+    /** Records which cartridge a drive holds. Call it only inside {@link #change}. */
     void setCartridge(Bay bay, boolean full, String barcode) {
         if (full != bay.full || !barcode.equals(bay.barcode)) {
             bay.idleSinceNanos = clock.nanoTime();

@@ -55,7 +55,10 @@ final class Devices {
                 + identity.serial().replaceAll("[^A-Za-z0-9._-]", "_");
     }
 
-    /** See {@link Library#find}. */
+    /**
+     * Returns the id of the library that has the named device, or of the host's only library if the name is null; see
+     * {@link Library#find}.
+     */
     String choose(@Nullable String named) throws IOException {
         Map<String, String> changers = new LinkedHashMap<>();
         Map<String, String> drives = new LinkedHashMap<>();
@@ -154,7 +157,7 @@ final class Devices {
                     } catch (InterruptedIOException e) {
                         throw e;
                     } catch (IOException _) {
-                        // Whoever uses this path is still kept from the tape by the reservation.
+                        // A path that cannot be opened is skipped: the reservation still keeps its user from the tape.
                     }
                 }
             }

@@ -11,8 +11,8 @@ import org.scoutfs.tape.library.Request.Claim;
 import org.scoutfs.tape.library.Request.Goal;
 
 /**
- * One pass over the queue that gives free bays to requests, oldest first. A request gets all its bays or none, and the
- * bays that it could have had are withheld from later requests.
+ * One pass over the queue that gives free drives to mount requests, oldest first. A request gets all its drives or
+ * none, and the drives that it could have had are withheld from later requests.
  */
 final class Dispatch {
     private final List<Bay> bays;
@@ -38,7 +38,7 @@ final class Dispatch {
         }
     }
 
-    /** The bays that may still be tried for a cartridge. */
+    /** Returns the drives that a request may still try for a cartridge. */
     List<Bay> candidates(Request request, String barcode) {
         return bays.stream()
                 .filter(bay -> usable.test(bay) && !request.excluded(barcode).contains(bay))

@@ -86,8 +86,8 @@ final class Health {
     }
 
     /**
-     * Clears the doubts about a cartridge after a mount with a clear outcome. If the cartridge has worked, blames the
-     * drives that failed with it before.
+     * Forgets the unexplained errors of a cartridge after a mount that showed whether it works. If it has worked,
+     * blames the drives that failed with it before.
      */
     void clearDoubts(Bay bay, String barcode, boolean worked) {
         List<Bay> before = bays.read(() -> Objects.requireNonNullElse(bays.doubts.remove(barcode), List.<Bay>of()));
@@ -168,7 +168,8 @@ final class Health {
             return;
         }
         read.ifPresent(alerts -> bays.change(() -> {
-            // A drive that needs cleaning is expected to report that again for each cartridge.
+            // Counts the drive as cleaned if it asks for no cleaning with a new cartridge, because a dirty drive is
+            // expected to ask again for each one.
             if (bay.changed && bay.mounted && alerts.stream().noneMatch(Alerts::asksForCleaning)) {
                 bay.alerts.cleaned();
             }

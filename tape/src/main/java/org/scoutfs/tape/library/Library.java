@@ -66,7 +66,10 @@ public final class Library implements AutoCloseable {
         }
     }
 
-    /** Sets the spelling of a barcode. From now on it is used whether or not the library reports the media id. */
+    /**
+     * Sets the form in which a barcode is written, such as {@code A00001L9} or {@code A00001}. From now on it is used
+     * whether or not the library reports the media id.
+     */
     public void addSpelling(String barcode) {
         bays.spellings.add(barcode);
         if (bays.read(() -> bays.stock.hasOtherSpelling(barcode))) {

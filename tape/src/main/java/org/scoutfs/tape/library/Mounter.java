@@ -80,8 +80,8 @@ final class Mounter {
     }
 
     /**
-     * Empties a claimed bay. If that fails, takes the drive out of service, notes its cartridge as stuck, and returns
-     * false.
+     * Takes the cartridge out of a claimed drive. If that fails, takes the drive out of service, notes its cartridge as
+     * stuck, and returns false.
      */
     boolean empty(Bay bay) throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -148,7 +148,7 @@ final class Mounter {
         }
     }
 
-    /** Returns whether a request has received its bays, and throws if waiting cannot help. Called under the lock. */
+    /** Returns whether a request has received its drives, and throws if waiting cannot help. Called under the lock. */
     private boolean isGranted(Request request) throws IOException {
         if (!request.claims.isEmpty()) {
             return true;
@@ -225,7 +225,7 @@ final class Mounter {
         return true;
     }
 
-    /** Loads a cartridge into a claimed bay. Returns false if the drive is now out of service. */
+    /** Loads a cartridge into the drive that was claimed for it. Returns false if the drive is now out of service. */
     private boolean load(Claim claim) throws IOException {
         Bay bay = claim.bay();
         for (int attempt = 1; attempt <= Health.ATTEMPTS; attempt++) {
@@ -234,7 +234,7 @@ final class Mounter {
                 return false;
             }
             try {
-                // A drive forgets its reservation when it loses power.
+                // Reserves the drive again, because it forgets its reservation when it loses power.
                 bay.device().reserve(false);
                 if (loader.load(bay, claim.barcode(), cancel)) {
                     return true;

@@ -92,7 +92,7 @@ final class OpenDevice implements ScsiDevice {
                     new Reservation(device, clock).end();
                 }
             } catch (IOException _) {
-                // Closing writes nothing, so nothing is lost.
+                // A failure to close is ignored: closing writes nothing, so nothing is lost.
             }
         }
     }

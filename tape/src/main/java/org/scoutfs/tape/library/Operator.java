@@ -22,7 +22,10 @@ final class Operator implements Loader {
     private final Bays bays;
     private boolean refreshing;
 
-    /** Whether the label has to be read again. Only the thread that has claimed the bay uses it. */
+    /**
+     * Whether the label of the cartridge in the drive has to be read again. Only the thread that has claimed the drive
+     * uses it.
+     */
     private boolean unread = true;
 
     Operator(String id, Devices devices, Bays bays) {
@@ -107,7 +110,7 @@ final class Operator implements Loader {
             try {
                 inspectPastResets(bay, NEVER);
             } catch (IOException _) {
-                // The next call tries again, and reports it.
+                // The next refresh tries again to read the label, and reports the failure.
                 bays.known = false;
             }
         }

@@ -227,8 +227,8 @@ final class Picker {
     }
 
     /**
-     * Returns whether a device is a drive of this library that has no bay yet. A second path to a known drive does not
-     * count.
+     * Returns whether a device is a drive of this library that is not known yet. A second path to a known drive does
+     * not count.
      */
     private boolean isNewDrive(Identity identity, List<Element> drives) {
         return identity.type() == Identity.Type.DRIVE

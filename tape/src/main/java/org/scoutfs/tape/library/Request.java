@@ -9,7 +9,7 @@ import java.util.Set;
 
 /** A caller's entry in the queue for drives. Fields change under the lock of {@link Bays}. */
 final class Request {
-    /** A bay that is claimed for a cartridge. */
+    /** A drive that is claimed for a cartridge. */
     record Claim(Bay bay, String barcode) {}
 
     enum Goal {
@@ -24,13 +24,13 @@ final class Request {
     final List<String> barcodes;
     final long sinceNanos;
 
-    /** The bays that this request has claimed. */
+    /** The drives that this request has claimed, each with its cartridge. */
     final List<Claim> claims = new ArrayList<>();
 
-    /** Whether the request's only claim is a bay that it must empty before it waits again. */
+    /** Whether the request has claimed only a drive that it must empty, and then waits again. */
     boolean emptiesFirst;
 
-    /** The bays that would help this request if they became free. */
+    /** The drives that would help this request if they became free. */
     final Set<Bay> waitsFor = new HashSet<>();
 
     private final Map<String, List<Bay>> excluded = new HashMap<>();

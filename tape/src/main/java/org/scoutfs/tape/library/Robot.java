@@ -52,7 +52,8 @@ final class Robot implements Loader {
                 throw e;
             }
             if (!moves) {
-                // A process has ended between unloading and moving. Not every drive can pull a cartridge back in.
+                // A process has ended between ejecting the cartridge and moving it. The robot takes it out, because not
+                // every drive can pull a cartridge back in.
                 empty(bay, cancel);
                 return false;
             }

@@ -67,7 +67,8 @@ public record Sense(
         for (int at = HEADER_BYTES; at < end; ) {
             int length = at + 1 < end ? 2 + (data.get(at + 1) & 0xff) : 2;
             if (at + length > end) {
-                // The truncated descriptor may have held the filemark flag or the length of a block.
+                // Rejects the sense data, because the truncated descriptor may have held the filemark flag or the
+                // length of a block.
                 return Optional.empty();
             }
             if (data.get(at) == 0x00 && length >= 12 && data.get(at + 2) < 0) {

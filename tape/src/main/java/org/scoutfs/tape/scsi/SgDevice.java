@@ -192,7 +192,7 @@ public final class SgDevice implements ScsiDevice {
             result = READ.transfer(fd, header.memory, SgHeader.BYTES, 0);
         } while (result == -Errno.EINTR.number());
         if (result < 0) {
-            // Otherwise this command's answer would be taken for the answer to the next one.
+            // Closes the device, because this command's answer would otherwise be taken for the answer to the next one.
             close();
         }
         check(result, "waiting for the answer");

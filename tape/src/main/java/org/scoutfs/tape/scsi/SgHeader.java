@@ -67,7 +67,8 @@ final class SgHeader {
         int senseBytes = Math.min(SENSE_BYTES, memory.get(JAVA_BYTE, 67) & 0xff);
         int host = memory.get(JAVA_CHAR, 68);
         int driver = memory.get(JAVA_CHAR, 70) & 0x0f;
-        // Older kernels repeat in the host status what the device's own status or sense says.
+        // These host statuses are no failure of the adapter: older kernels repeat in them what the device's own status
+        // or sense says.
         boolean fromDevice = host >= 0x10 && host <= 0x13 && status != Result.GOOD;
         if (host != 0 && !fromDevice) {
             throw new IOException(hostFailure(host) + ", host status 0x%02x".formatted(host));

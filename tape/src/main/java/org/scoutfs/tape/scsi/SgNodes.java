@@ -35,7 +35,7 @@ public final class SgNodes {
                     nodes.add(DEV.resolve(name));
                 }
             } catch (IOException e) {
-                // A device may be removed at any time.
+                // A device whose file is gone is skipped, because devices may be removed at any time.
                 if (Files.exists(file)) {
                     throw e;
                 }

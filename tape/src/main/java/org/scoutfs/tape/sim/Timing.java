@@ -33,7 +33,7 @@ public record Timing(
     /** Returns the time to read or write a range of bytes, including the turns at the ends of the wraps. */
     long streamNanos(long fromBytes, long toBytes, long capacityBytes) {
         long turns = (long) wrap(toBytes, capacityBytes) - (long) wrap(fromBytes, capacityBytes);
-        // A small cartridge stands for a part of a real one, and has no time for 280 turns.
+        // Turns cost no time on a small cartridge, which stands for a part of a real one and has no time for 280 turns.
         boolean turning = capacityBytes / wraps > bufferBytes;
         return nanos((toBytes - fromBytes) / bytesPerSecond + (turning ? turns * turnSeconds : 0));
     }

@@ -99,7 +99,8 @@ final class S3Clients {
         Function<URI, SdkHttpClient> clients = server ->
                 http.proxyConfiguration(Proxies.of(server, environment)).build();
         String region = region(endpoint);
-        // A pod with a web identity must not fall back to the permissions of its node.
+        // Use only the web identity if there is one: a Kubernetes pod must not fall back to the permissions of its
+        // node.
         Supplier<AwsCredentialsProvider> role = () -> environment.first(WebIdentity.TOKEN_FILE) == null
                 ? environment.role().credentials()
                 : new WebIdentity(environment, region, clients, clock);
@@ -110,7 +111,7 @@ final class S3Clients {
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
                 .credentialsProvider(credentials(role))
                 .putAuthScheme(new UnsignedBodies())
-                // All servers check Content-MD5, and some support no other checksum.
+                // Send Content-MD5 instead of newer checksums: all servers check it, and some support no other.
                 .addPlugin(LegacyMd5Plugin.create())
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -173,7 +174,7 @@ final class S3Clients {
             return StaticCredentialsProvider.create(keys);
         }
         AwsCredentialsProvider role = roles.get();
-        // A chain of providers would hide why a web identity fails.
+        // Use a web identity directly, because a chain of providers would hide why it fails.
         if (role instanceof WebIdentity && profile.filter(S3Clients::hasKeys).isEmpty()) {
             return role;
         }

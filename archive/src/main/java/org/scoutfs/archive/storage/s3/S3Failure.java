@@ -39,7 +39,10 @@ record S3Failure(
 
     private static final Set<Integer> RETRYABLE_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
 
-    /** An error code whose HTTP status suggests a retry, although a quick retry does not help. */
+    /**
+     * The error code for a restore that cannot be expedited now. Its HTTP status suggests a retry, but a quick retry
+     * does not help.
+     */
     private static final String NO_EXPEDITED = "GlacierExpeditedRetrievalNotAvailable";
 
     static S3Failure of(Throwable cause) {
@@ -114,7 +117,7 @@ record S3Failure(
         return header("Retry-After")
                 .filter(value -> value.matches("[0-9]{1,6}"))
                 .map(Long::parseLong)
-                // Cloudflare accepts one write per key and second.
+                // After "too many requests", wait a second by default: Cloudflare accepts one write per key and second.
                 .orElse(status == 429 ? 1L : 0L);
     }
 

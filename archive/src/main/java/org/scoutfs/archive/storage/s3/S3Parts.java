@@ -88,7 +88,8 @@ final class S3Parts {
                 throw e;
             }
         }
-        // On some servers the ETag in the answer above differs from the one that the object has from now on.
+        // Ask for the ETag again: on some servers the one in the answer above differs from the one that the object has
+        // from now on.
         HeadObjectResponse object = bucket.head(name);
         if (object.contentLength() != bytes) {
             throw new IOException("the server has stored " + object.contentLength() + " bytes, but " + bytes

@@ -51,7 +51,7 @@ final class SharedFile {
         String key = property.group(1).toLowerCase(Locale.ROOT);
         String value = PastedText.strip(property.group(2));
         Matcher quoted = QUOTED.matcher(value);
-        // A shell runs credential_process, and needs its quotes.
+        // Keep the quotes of credential_process, because a shell runs that command and needs them.
         if (quoted.matches() && !key.strip().equals("credential_process")) {
             value = quoted.group(quoted.group(1) != null ? 1 : 2);
         }

@@ -12,7 +12,10 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 final class Versioning implements ExecutionInterceptor {
     private volatile boolean sawVersion;
 
-    /** Sends a request about some object of the store, so that the answer can show a version id. */
+    /**
+     * Sends a request about any object of the store. A version id in the answer shows that the bucket keeps old
+     * versions.
+     */
     @FunctionalInterface
     interface Probe {
         void send() throws IOException;

@@ -20,8 +20,8 @@ import org.scoutfs.tape.library.LibraryState;
 /** Builds the {@link LibraryReport} of one store without sending any command to a device. Not thread-safe. */
 final class LibraryWatch {
     /**
-     * The time between two listings of the cartridge records while a store has none. Otherwise each report would list
-     * them.
+     * The time between two listings of the cartridge records while a store has none. Without this pause, each report
+     * would list them.
      */
     private static final long LISTING_NANOS = TimeUnit.MINUTES.toNanos(10);
 

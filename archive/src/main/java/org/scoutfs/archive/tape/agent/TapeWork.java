@@ -79,7 +79,7 @@ public final class TapeWork implements Devices {
     /** The writers whose threads are inside {@link #write} at the moment. */
     private final Set<Writer> turning = ConcurrentHashMap.newKeySet();
 
-    /** The number of polls of the recalls that found no work in progress. */
+    /** The number of times that the recalls were polled and none was in progress. */
     private final AtomicLong idlePolls = new AtomicLong();
 
     private record Writer(
@@ -291,7 +291,7 @@ public final class TapeWork implements Devices {
                 int _ = library.drives();
             }
         } catch (IOException e) {
-            // The library reports the failure itself.
+            // The failure is ignored here, because the library reports it itself.
         }
         return library;
     }

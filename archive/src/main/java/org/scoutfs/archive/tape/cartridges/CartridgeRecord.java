@@ -206,7 +206,7 @@ public record CartridgeRecord(
             try {
                 records.add(decode(one.getBytes(UTF_8)));
             } catch (IllegalArgumentException e) {
-                // The empty text after the last record also ends up here.
+                // The record is skipped, as is the empty text after the last record.
             }
         }
         return records;

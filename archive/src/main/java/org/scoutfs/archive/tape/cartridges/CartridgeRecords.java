@@ -55,7 +55,7 @@ public final class CartridgeRecords {
 
     /** Returns all readable records, sorted by barcode. */
     public List<CartridgeRecord> all() throws IOException {
-        // Without the lock, another thread could clear the cache meanwhile.
+        // Locks first, because another thread could otherwise clear the cache while it is being filled.
         changing.lock();
         try {
             if (!complete) {
@@ -63,7 +63,7 @@ public final class CartridgeRecords {
                 for (String barcode : barcodes) {
                     load(barcode);
                 }
-                // An empty listing is not final, because the store may just not be mounted.
+                // An empty listing is repeated at the next call, because the store may just not be mounted.
                 complete = !barcodes.isEmpty();
             }
             return List.copyOf(known.values());

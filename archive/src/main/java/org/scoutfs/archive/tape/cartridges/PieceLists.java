@@ -33,13 +33,16 @@ final class PieceLists {
     private final ReentrantLock lock = new ReentrantLock();
     private final RecentCache<String, Map<Key, List<Address>>> recent = new RecentCache<>(CACHED);
 
-    /** The tar files that are known to have no list. Most have none, so this cache is large. */
+    /**
+     * The tar files that are known to have no list of later pieces and repacked copies. Most have none, so this cache
+     * is large.
+     */
     private final RecentCache<String, Boolean> none = new RecentCache<>(50_000);
 
     /**
-     * Identifies one piece of one copy within a list.
+     * Identifies one piece of one copy within a list of addresses.
      *
-     * @param offset the offset of the copy's origin in its tar file
+     * @param offset the offset in its tar file at which the copy's first piece was first written
      */
     private record Key(long offset, int piece) {}
 
@@ -95,7 +98,10 @@ final class PieceLists {
         return list;
     }
 
-    /** Adds each member of a tar file that has an origin to the list for that origin. Safe to repeat. */
+    /**
+     * Adds each member of a tar file that is a later piece or a repacked copy to the list for its origin (where the
+     * copy's first piece was first written). Safe to repeat.
+     */
     void add(Label label, TarFile tarFile) throws IOException {
         Map<String, List<String>> more = new TreeMap<>();
         for (Member member : tarFile.members()) {
@@ -121,9 +127,9 @@ final class PieceLists {
     }
 
     /**
-     * Removes all addresses in a discarded tar file from one list.
+     * Removes all addresses in a discarded tar file from one list of the addresses of pieces.
      *
-     * @param origins the name of the tar file that the list belongs to
+     * @param origins the name of the tar file that the list belongs to, in which its copies were first begun
      * @param tarFile the name of the discarded tar file
      */
     void remove(String origins, String tarFile) throws IOException {

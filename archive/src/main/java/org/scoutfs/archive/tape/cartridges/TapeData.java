@@ -109,7 +109,7 @@ public final class TapeData {
      * that piece.
      */
     public @Nullable Address nextUnreadTarFile(Address origin) throws IOException {
-        // Another process may have read more indexes meanwhile.
+        // Clears the cached addresses of pieces, because another process may have read more indexes meanwhile.
         lists.clearCache();
         TapePiece before = null;
         int number = 0;
@@ -155,7 +155,10 @@ public final class TapeData {
         return storage.info(INDEX_PREFIX + address.tarFileName()) != null;
     }
 
-    /** Adds the members of an already recorded tar file to the lists of pieces, where they are missing. */
+    /**
+     * Adds the members of an already recorded tar file to the lists by which later pieces and repacked copies are
+     * found, where they are missing.
+     */
     public void recordPieces(Label label, TarFile tarFile) throws IOException {
         lists.add(label, tarFile);
     }
@@ -294,7 +297,8 @@ public final class TapeData {
     private CartridgeRecord.State stateAt(Address address) throws IOException {
         CartridgeRecord cartridge = cartridgeOf(address);
         if (cartridge != null) {
-            // An index that was stored after a rebuild proves that its whole tar file was read.
+            // On an unseen cartridge, a tar file with a stored index counts as read: an index that was stored after a
+            // rebuild proves that.
             boolean read =
                     cartridge.state() == CartridgeRecord.State.UNSEEN && cartridge.isTrusted() && hasIndex(address);
             return read ? CartridgeRecord.State.FULL : cartridge.state();

@@ -28,7 +28,8 @@ public final class UnreadCartridges {
     public static String problem(TapeData data, long maxAgeSeconds, long nowSeconds) throws IOException {
         long limit = nowSeconds - maxAgeSeconds;
         for (CartridgeRecord record : maxAgeSeconds == 0 ? List.<CartridgeRecord>of() : since(data, limit)) {
-            // The cartridge may have been labelled long before its first tar file was written.
+            // Also checks when the first tar file was written, because the cartridge may have been labelled long
+            // before.
             if (record.label().labelled().seconds() < limit && data.firstWrittenSeconds(record.label()) < limit) {
                 return "the cartridge " + record.barcode() + " was not verified for more than "
                         + Amounts.longDuration(maxAgeSeconds) + ": run 'scoutfs tape verify --older-than TIME'";

@@ -33,7 +33,7 @@ public record Attachment(
     }
 
     /**
-     * Returns the settings for a new store like {@link #settings}, but fails if another host has reserved the library's
+     * Finds the library and returns the settings for a new store, but fails if another host has reserved the library's
      * drives.
      */
     public TapeSettings settings(TapeAccess access, Host host) throws IOException {

@@ -136,7 +136,8 @@ public final class CartridgeScan {
                     new DoubtedDriveException(mount, "tape file " + file.number() + ": " + file.problem()));
         }
         try {
-            // After a drive failure, the scan meets damaged tape files a second time.
+            // Skips tape files that were already compared: after a drive failure, the scan meets damaged ones a second
+            // time.
             if (file.number() >= next) {
                 compareWithStore(file);
                 next = file.number() + 1;

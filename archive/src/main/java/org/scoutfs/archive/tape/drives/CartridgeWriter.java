@@ -92,8 +92,8 @@ public final class CartridgeWriter implements AutoCloseable {
     }
 
     /**
-     * Makes this writer fail instead of sharing a cartridge, because an additional writer gains nothing by waiting for
-     * another's. Call it before the first use.
+     * Makes this writer fail instead of sharing a cartridge, because a second writer of a store gains nothing by
+     * waiting for the first one's cartridge. Call it before the first use.
      */
     public CartridgeWriter withOwnCartridges() {
         sharesCartridges = false;
@@ -211,7 +211,8 @@ public final class CartridgeWriter implements AutoCloseable {
     private void load(Library library, Label label) throws IOException {
         Mount mount = source == null ? library.mount(label.barcode(), stop) : source.mountBeside(label.barcode());
         try {
-            // Repack or another writer may have closed the cartridge meanwhile.
+            // Checks again that the cartridge is open, because repack or another writer may have closed it during the
+            // wait for the drive.
             if (isOpen(label)) {
                 loaded = new Loaded(
                         mount,

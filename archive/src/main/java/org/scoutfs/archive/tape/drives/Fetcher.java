@@ -42,15 +42,18 @@ import org.scoutfs.tape.library.Library;
 public final class Fetcher {
     private static final long MAX_BYTES = 100L << 30;
 
-    /** The minimum size that is counted for a piece. It limits the number of fetched pieces. */
+    /**
+     * The minimum size that a fetched piece counts for in the space limit. It thereby limits the number of fetched
+     * pieces.
+     */
     private static final long MIN_BYTES = 1 << 20;
 
     private static final int MAX_ORDERS = 100_000;
     private static final long KEPT_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     /**
-     * How long a fetched copy is kept even if other orders wait for room, and how long a failure stays valid. Commands
-     * poll more often than this.
+     * How long a fetched copy is kept even if other copies wait for room, and how long a failed fetch remains the
+     * answer for its copy. Commands poll more often than this.
      */
     private static final long SAFE_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
@@ -163,9 +166,10 @@ public final class Fetcher {
     }
 
     /**
-     * Returns the pieces to read now, sorted by address, and answers the orders that need no read or cannot be served.
+     * Returns the pieces to read now, sorted by address, and answers the orders (requests to fetch a copy) that need no
+     * read or cannot be served.
      *
-     * @param orders the origin of each ordered copy, with the age of the order in seconds
+     * @param orders the address where each ordered copy was first written, with the age of the order in seconds
      */
     private List<Wanted> plan(Map<Address, Long> orders) throws IOException {
         Library library = libraries.of(store);

@@ -26,7 +26,10 @@ public final class Libraries implements AutoCloseable {
     private final Consumer<String> log;
     private final Map<Long, TapeSettings> settings = new ConcurrentHashMap<>();
 
-    /** For each store id, the library that has been given the spelling of the store's barcodes. */
+    /**
+     * For each store id, the library that has been told how the store writes its barcodes, such as with or without the
+     * media id.
+     */
     private final Map<Long, Library> spelled = new ConcurrentHashMap<>();
 
     private final Map<Long, Writers> writers = new ConcurrentHashMap<>();

@@ -91,7 +91,7 @@ public final class JobClient {
             try (ObjectStorage.Held _ = lock) {
                 lock = null;
                 if (runner != null) {
-                    // the next holder of the lock needs the devices
+                    // Closes the devices, because the next holder of the store's lock needs them.
                     site.libraries().closeDevices();
                 }
             }

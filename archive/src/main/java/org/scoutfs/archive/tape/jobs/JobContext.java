@@ -80,7 +80,7 @@ public final class JobContext {
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            // The job will get this error again if it needs the library.
+            // Assumes one drive. The job will get this error again if it needs the library.
             return 1;
         }
     }

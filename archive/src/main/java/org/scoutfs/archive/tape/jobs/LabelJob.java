@@ -187,8 +187,8 @@ public final class LabelJob {
 
     private String write(Mount mount, String barcode) throws IOException {
         CartridgeRecord record = data.cartridges().get(barcode);
-        // Without a robot, the recorded cartridge may be on a shelf. The indexes of a lost cartridge must stay, because
-        // repack needs them to recreate its copies.
+        // Refuses a barcode that the store may still need. Without a robot, the recorded cartridge may be on a shelf.
+        // The indexes of a lost cartridge must stay, because repack needs them to recreate its copies.
         if (record != null
                 ? !record.isEmpty() || record.state() != State.LOST && !library.hasRobot()
                 : Barcodes.hasIndexes(job, barcode)) {

@@ -122,7 +122,7 @@ public final class LibraryJobs {
     }
 
     private static DriveState drive(JobContext job, String serial) throws IOException {
-        // opens the devices
+        // Called only to open the devices, so that the library's state lists the drives.
         int _ = job.library().drives();
         List<DriveState> drives = job.library().state().drives();
         return drives.stream()

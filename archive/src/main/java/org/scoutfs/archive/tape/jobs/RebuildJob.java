@@ -21,7 +21,7 @@ public final class RebuildJob implements Rebuild.Watch {
 
     public static void run(JobContext job) throws FsException, IOException {
         TapeSettings settings = job.libraries().settings(job.store());
-        // cartridges may have been inserted a moment ago
+        // Takes a new inventory, because cartridges may have been inserted a moment ago.
         Set<String> _ = job.library().inventory();
         Rebuild rebuild =
                 new Rebuild(job.library(), job.drives(), job.host(), Scope.of(job.arguments()), new RebuildJob(job));

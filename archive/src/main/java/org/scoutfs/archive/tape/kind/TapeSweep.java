@@ -172,7 +172,8 @@ final class TapeSweep implements AutoCloseable {
     private void decide(List<Piece> copy, long cutOff, long writingSeconds) throws FsException, IOException {
         Piece first = copy.getFirst();
         long written = copy.stream().mapToLong(Piece::seconds).max().orElseThrow();
-        // The writer may resume an unfinished copy after days without a cartridge, and then record it.
+        // An unfinished copy counts as recent while writing continues: the writer may resume it after days without a
+        // cartridge, and then record it.
         long recordable = copy.stream().anyMatch(Piece::last) ? written : Math.max(written, writingSeconds);
         ObjectStorage.Info index = new ObjectStorage.Info(first.origin.object(), 0, recordable);
         CopyLocation location = new CopyLocation(new ObjectName(first.ino, first.version, ""), first.origin);

@@ -37,7 +37,7 @@ public final class FetchedCopies implements TapeReader {
     private final boolean orders;
     private volatile boolean complete;
 
-    /** @param orders whether a read places an order if the copy has not been fetched */
+    /** @param orders whether a read asks the process with the drives to fetch the copy, if it has not been fetched */
     FetchedCopies(ObjectStorage storage, Address origin, boolean orders) {
         this.orders = orders;
         this.storage = storage;

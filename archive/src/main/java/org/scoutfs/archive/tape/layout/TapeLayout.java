@@ -33,7 +33,9 @@ public final class TapeLayout implements Layout {
     private final String location;
     private final long storeId;
 
-    /** Whether recalls order their copies from the agent of the volume that owns the store. */
+    /**
+     * Whether recalls ask the agent of the volume that owns the store to fetch their copies from tape, as in a drill.
+     */
     private volatile boolean throughOwner;
 
     private record Copy(List<TapePiece> pieces, TapeObject object) {}
@@ -133,7 +135,8 @@ public final class TapeLayout implements Layout {
         }
         if (pieces.isEmpty()) {
             requireAllSeen(place);
-            throw new DamagedObjectException("object " + where(place) + " is missing: a cartridge with it is lost, or"
+            throw new DamagedObjectException("object " + where(place)
+                    + " is missing: the cartridge that has it now is lost (see 'scoutfs tape status'), or"
                     + " the store lacks its index, which 'scoutfs tape verify' reads from the cartridge");
         }
         TapeObject object =
@@ -209,7 +212,9 @@ public final class TapeLayout implements Layout {
         };
     }
 
-    /** Returns the size of a copy, under the name of the index that lists its first piece. */
+    /**
+     * Returns the size of a copy. The object name in the result is that of the index that lists the copy's first piece.
+     */
     @Override
     public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
         Copy copy = find(location);

@@ -64,7 +64,10 @@ public final class TapeObject {
         void read(int piece, Member.Part part, MemorySegment to) throws IOException;
     }
 
-    /** Reads like {@link ObjectBytes#read}, either from the table or exactly one whole part. */
+    /**
+     * Fills a buffer from this object, either from its table of checksums or with exactly one whole part. Returns false
+     * if the range is outside the object.
+     */
     boolean read(ByteBuffer to, long position, Parts parts) throws IOException {
         if (position < 0 || position + to.remaining() > bytes()) {
             return false;

@@ -31,8 +31,8 @@ public final class TapeStores {
     }
 
     /**
-     * Sets whether recalls order their copies from the agent that holds the store's lock. The recalls of a drill must
-     * do so.
+     * Sets whether recalls ask the agent that holds the store's lock to fetch their copies from tape. The recalls of a
+     * drill must do so.
      */
     public static void readThroughOwner(ArchiveStore store, boolean on) {
         layout(store).readThroughOwner(on);

@@ -77,7 +77,7 @@ public final class CartridgeCheck {
     }
 
     private void verify(String barcode) throws IOException {
-        // The cached data may no longer be in the warm place.
+        // Clears the caches, because the cached data may no longer be in the warm place.
         data.clearCaches();
         CartridgeRecord before = data.cartridges().get(barcode);
         before = before == null ? recreateRecord(barcode) : before;
@@ -103,7 +103,8 @@ public final class CartridgeCheck {
             }
             long files = scan.hasProblems() ? nameDamagedFiles(turns, scan) : 0;
             int errors = before.errors();
-            // The error count is compared, because a recall may have failed between two turns.
+            // The cartridge is sound only if its error count is unchanged, because a recall may have failed on it while
+            // the scan had given up the drive.
             data.cartridges().change(label, now -> now.verified(began, !scan.hasProblems() && now.errors() == errors));
             TapeDamage.removeRepaired(job);
             job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
@@ -139,7 +140,7 @@ public final class CartridgeCheck {
         NeededMembers members = new NeededMembers(job, turns.label(), _ -> true);
         members.forEach(number -> !scan.isSound(number), (piece, copy) -> {
             try {
-                // A file is not affected if a repack has copied it.
+                // A piece that a repack has copied is not checked, because damage here does not affect its file.
                 if (copy == null) {
                     turns.check(piece, buffer);
                 }

@@ -27,8 +27,8 @@ public final class Losses {
         TapeStores.data(job.store())
                 .cartridges()
                 .change(Cartridges.record(job, barcode).label(), record -> record.worsenedTo(State.LOST));
-        job.print(
-                barcode + " is lost; 'scoutfs tape repack' makes its copies anew from the other stores and the volume");
+        job.print(barcode + " is lost; 'scoutfs tape repack " + barcode
+                + "' recreates its copies from the volume and the other stores");
     }
 
     /**

@@ -65,7 +65,8 @@ final class MemberCopier {
     private final Set<Address> damaged = new HashSet<>();
 
     /**
-     * The inode numbers of the files that this pass waits for. The next field has those that the agent could not stage.
+     * The inode numbers of the files whose contents this pass over the members waits for. The next field has those that
+     * the agent could not stage.
      */
     private final Set<Long> awaited = new HashSet<>();
 

@@ -70,7 +70,8 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
                 former = former != null ? former : staging.stores().read(copies, CopyAccess.EARLIER);
                 readFrom(former, part, to);
             } catch (UnloadedException ordered) {
-                // Staging the file would not fetch this earlier copy.
+                // Reports the copy as cold, so that it is waited for: staging the file would not fetch this copy of its
+                // earlier contents.
                 throw new ColdObjectException(ordered.name(), 0, 0);
             }
         }
@@ -107,7 +108,8 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     private VolumeFile open() throws FsException, IOException {
         if (file == null) {
             VolumeIndexes indexes = staging.volume().indexes();
-            // In another history the inode number may belong to a FIFO, and opening that would block.
+            // Opens only regular files: in another history the inode number may belong to a FIFO, and opening that
+            // would block.
             if (indexes == null
                     || indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
                             .noneMatch(facts -> VolumeFile.State.of(facts).regular())) {
@@ -136,7 +138,8 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
         try {
             readFrom(elsewhere(open), part, to);
         } catch (UnloadedException e) {
-            // Another tape store can only be read by staging, which does not replace online blocks.
+            // An online part counts as having no copy: another tape store can only be read by staging, which does not
+            // replace online blocks.
             throw offline ? e : new DamagedObjectException(NO_COPY);
         }
     }

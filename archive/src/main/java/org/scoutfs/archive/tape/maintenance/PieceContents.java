@@ -67,6 +67,6 @@ final class PieceContents implements Contents {
 
     @Override
     public void checkUnchanged() {
-        // Nothing to check: each part has matched its checksum.
+        // The contents cannot have changed, because each part has matched its checksum.
     }
 }

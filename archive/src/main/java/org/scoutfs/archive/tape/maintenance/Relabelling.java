@@ -54,8 +54,8 @@ final class Relabelling {
             return Cartridge.label(mount.drive(), next);
         }
         if (isSuccessor(found.label(), old)) {
-            // It is not erased again. If the warm place has gone back in time, the cartridge holds tar files, which the
-            // writer will record.
+            // The cartridge already has a later label, and is not erased again. If the warm place has gone back in
+            // time, it holds tar files, which the writer will record.
             return found;
         }
         if (!found.label().equals(old)) {

@@ -192,7 +192,8 @@ public final class Repack {
             if (!Relabelling.isErased(mount, label)) {
                 Cartridges.scan(job, turns, Cartridges.record(job, label).last(), job::print)
                         .run();
-                // The scan may have moved to another drive, which may have been the first that could read the label.
+                // Checks the label again, because the scan may have moved to another drive, which may have been the
+                // first that could read it.
                 requireKnownLabel(turns);
             }
         }

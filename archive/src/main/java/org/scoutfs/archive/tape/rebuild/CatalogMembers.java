@@ -62,7 +62,10 @@ final class CatalogMembers {
         }
     }
 
-    /** Visits the origin and name of each file of the catalog on the cartridges that are in the library. */
+    /**
+     * Visits the name and the original address on tape of each file of the catalog on the cartridges that are in the
+     * library.
+     */
     void forEachPresent(BiConsumer<Address, String> visitor) throws IOException {
         Set<String> present = library.barcodes();
         for (CartridgeRecord record : data.cartridges().all()) {

@@ -148,7 +148,8 @@ public final class CatalogOnTape {
         WallTime now = host.clock().wallTime();
         StateObjects state;
         long stamp;
-        // Of two writers, the one with the later stamp must not have the earlier state.
+        // State and stamp (the time by which copies sort) are taken under one lock, so that of two writers, the one
+        // with the later stamp never has the earlier state.
         writer.writers().catalogLock().lock();
         try {
             state = latest(catalog);
@@ -233,7 +234,7 @@ public final class CatalogOnTape {
                     sound.add(objects);
                 }
             } catch (DamagedObjectException e) {
-                // 'archive verify' reports the damaged state.
+                // The damaged state is skipped; 'archive verify' reports it.
             }
         }
         return sound;

@@ -60,7 +60,8 @@ final class CatalogRecovery {
     }
 
     /**
-     * Reads the small files of the newest copies whose directories sort before {@code below}.
+     * Reads the small files (all but the segments) of the newest copies of the catalog whose directories sort before
+     * {@code below}.
      *
      * @return the directory of the oldest of these copies; null if there is none
      */

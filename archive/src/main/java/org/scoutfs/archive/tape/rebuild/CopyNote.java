@@ -21,7 +21,10 @@ import org.scoutfs.tape.cartridge.Label;
 record CopyNote(long stamp, long seq, long stateSeconds, String barcode, long labelling, Set<String> segments) {
     static final String LATEST = "tape/catalog";
 
-    /** The name of the note about the last copy that was begun. Only the stamp in it is used. */
+    /**
+     * The name of the note about the last copy of the catalog that was begun. Only its stamp, the time by which copies
+     * sort, is used.
+     */
     static final String BEGUN = "tape/catalog-begun";
 
     /** Returns a note that has only a stamp, and names no cartridge. */

@@ -64,7 +64,8 @@ final class LaterFiles {
     }
 
     /**
-     * Adds the later files to the catalog, and returns how many files were added or updated.
+     * Adds the files that were written to tape after the latest state to the catalog, and returns how many files were
+     * added or updated.
      *
      * @param stores the rebuilt stores of the same volume
      * @param report receives a line for each file that cannot get its original name
@@ -102,8 +103,8 @@ final class LaterFiles {
     }
 
     /**
-     * Remembers a copy if the state lacks it. The time at which its origin was written decides, because a repack also
-     * copies files that were removed long ago.
+     * Remembers a copy if the latest state lacks it. The time at which the copy was first written decides, because a
+     * repack also copies files that were removed long ago.
      */
     private void consider(TapeData store, Address origin, Member last) throws FsException, IOException {
         SourceFile file = last.file();
@@ -140,7 +141,8 @@ final class LaterFiles {
         boolean later = writtenSeconds >= state.unixSeconds();
         CatalogInode inode = lookup.inode(file.inode());
         if (inode == null) {
-            // A file that was written before the state, and is not in it, was removed before the state.
+            // A file that is not in the state is added only if it was written later; otherwise it was removed before
+            // the state.
             return later;
         }
         InodeItem item = inode.item();
@@ -154,7 +156,8 @@ final class LaterFiles {
             return file.sizeBytes() == item.size()
                     && (later || time(file.mtime()).equals(item.mtime()));
         }
-        // In an earlier history of the volume, the inode number may have belonged to another file.
+        // An older data version is added only if its path still leads to the inode: in an earlier history, the inode
+        // number may have belonged to another file.
         return file.dataVersion() > item.dataVersion() ? later : tree.has(file.path(), file.inode());
     }
 

@@ -145,7 +145,8 @@ public final class Rebuild {
                 storeOf.put(barcode, "");
                 return null;
             }
-            // The library may report the barcode with or without its media id.
+            // Tells the library to use the label's form of the barcode, because it may report the barcode with or
+            // without its media id.
             library.addSpelling(label.barcode());
             storeOf.put(label.barcode(), label.store());
             return label;
@@ -278,7 +279,8 @@ public final class Rebuild {
     private void scan(WarmPlace place, Label label) throws IOException {
         CartridgeRecord read;
         try (CartridgeTurns turns = new CartridgeTurns(place.data, library, label, host.clock(), watch::isStopped)) {
-            // If the store is in use, nobody knows any more whether the cartridge was full, so it is closed.
+            // If an agent or a restore has already used the store, nobody knows any more whether the cartridge was
+            // full, so it is closed for writing.
             read = UnseenCartridge.scan(place.data, turns, place.isInUse(), watch::progress);
         }
         watch.line("read %s: %s, %s%s"

@@ -23,8 +23,8 @@ import org.scoutfs.tape.cartridge.BytePath;
 import org.scoutfs.tape.cartridge.SourceFile;
 
 /**
- * The directories of a state of the catalog, and the names that {@link LaterFiles} adds to them. A name is a string
- * with one character for each byte. Not thread-safe.
+ * The directories of a state of the catalog, and the names that a rebuild adds for files that were written to tape
+ * after that state. A name is a string with one character for each byte. Not thread-safe.
  */
 final class StateTree {
     private static final String SUFFIX = ".from-tape-";

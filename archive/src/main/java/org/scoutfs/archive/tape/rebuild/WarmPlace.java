@@ -162,8 +162,8 @@ public final class WarmPlace {
     }
 
     /**
-     * Merges in what the lost warm place knew about a cartridge. A cartridge that it had declared lost may now hold the
-     * only copies.
+     * Merges a cartridge record of the lost warm place, as saved with the catalog, into this place. A cartridge that
+     * was declared lost there may now hold the only copies.
      */
     private void mergeListedRecord(CartridgeRecord listed) throws IOException {
         CartridgeRecord found = data.cartridges().get(listed.barcode());

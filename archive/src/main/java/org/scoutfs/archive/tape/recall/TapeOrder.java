@@ -98,8 +98,8 @@ public final class TapeOrder implements RecallLane {
         final List<Spot> spots;
 
         /**
-         * The parts that could not be read, with the reasons. Without this map, two damaged copies would be tried
-         * alternately forever.
+         * The parts of this file's copies that could not be read, with the reasons. Without this map, two damaged
+         * copies would be tried alternately forever.
          */
         final Map<String, String> damaged = new ConcurrentHashMap<>();
 
@@ -115,7 +115,7 @@ public final class TapeOrder implements RecallLane {
         }
     }
 
-    /** An entry, and the address at which a visit reads it. */
+    /** A requested file, and the address on a cartridge at which it is read. */
     record Stop(Entry entry, Spot spot) {}
 
     /**
@@ -143,8 +143,8 @@ public final class TapeOrder implements RecallLane {
     }
 
     /**
-     * Adds a file to the order. Returns false if it need not come from tape, if the order is full, or if none of its
-     * cartridges can be loaded on this host.
+     * Adds a file to those that wait to be read from tape. Returns false if it need not come from tape, if too many
+     * files wait, or if none of its cartridges can be loaded on this host.
      */
     @Override
     public boolean add(OfflineFile file, @Nullable UnloadedException stop, boolean program) throws IOException {
@@ -192,7 +192,7 @@ public final class TapeOrder implements RecallLane {
         return entries.size();
     }
 
-    /** Returns how many of the files can be read from a store. */
+    /** Returns how many of the requested files can be read from a store. */
     public synchronized long size(ArchiveStore store) {
         return entries.values().stream()
                 .filter(entry -> entry.spots.stream().anyMatch(spot -> spot.store.id() == store.id()))
@@ -206,9 +206,11 @@ public final class TapeOrder implements RecallLane {
     }
 
     /**
-     * Chooses the next cartridge and begins its visit. The caller ends the visit with {@link #end}.
+     * Chooses the next cartridge and begins its visit, which reads all files that wait on it. The caller ends the visit
+     * with {@link #end}.
      *
-     * @param reach the reach of all {@link #tapes}; a cartridge that is missing from it was added later
+     * @param reach how suitable each of the {@link #tapes} is for reading now; a cartridge that is missing from it was
+     *     added later
      * @param drives returns whether a cartridge's library has a drive for one more visit
      * @param room the space that is available for staging
      */
@@ -281,7 +283,7 @@ public final class TapeOrder implements RecallLane {
                 .toList();
     }
 
-    /** Takes the files that were requested from a cartridge since its visit began. */
+    /** Takes the files that were requested from a cartridge since the reading of that cartridge began. */
     synchronized List<Stop> takeNewFiles(Tape tape, Map<Tape, Reach> reach, Room room) {
         return take(waiting(reach, room, new ArrayList<>()).getOrDefault(tape, List.of()));
     }
@@ -303,8 +305,8 @@ public final class TapeOrder implements RecallLane {
     }
 
     /**
-     * Returns a taken file to the order, to be continued at another address. A store in which the file was damaged is
-     * no longer considered.
+     * Puts a file that was taken for reading back among the waiting files, to be continued at another address. A store
+     * in which the file was damaged is no longer considered.
      */
     synchronized void move(Stop stop, Spot next) {
         stop.entry.spots.removeIf(spot -> spot.store == next.store || spot.store == stop.spot.store);
@@ -312,7 +314,10 @@ public final class TapeOrder implements RecallLane {
         stop.entry.taken = false;
     }
 
-    /** Returns a taken file to the order. It is not read again before the pause is over. */
+    /**
+     * Puts a file that was taken for reading back among the waiting files. It is not read again before the pause is
+     * over.
+     */
     synchronized void putBack(Entry entry, long pauseNanos) {
         entry.taken = false;
         entry.notBeforeNanos = clock.nanoTime() + pauseNanos;

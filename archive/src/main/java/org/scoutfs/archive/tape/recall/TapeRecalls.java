@@ -154,7 +154,10 @@ public final class TapeRecalls {
         return reading.computeIfAbsent(library, _ -> new AtomicInteger());
     }
 
-    /** Returns the reach of each cartridge that files wait for. Any thread may call it. */
+    /**
+     * Returns, for each cartridge that files wait for, whether it is loaded, present, suspect or absent. Any thread may
+     * call it.
+     */
     Map<Tape, Reach> reach() throws IOException {
         Map<Tape, Reach> reach = new HashMap<>();
         Map<ArchiveStore, Set<String>> present = new HashMap<>();
@@ -257,7 +260,8 @@ public final class TapeRecalls {
             return;
         }
         List<Entry> stuck = order.stuck(reach(), staging.room());
-        // While this agent does not hold a store's lock, another process may declare a cartridge lost.
+        // Drops the caches of the stores whose lock this agent does not hold, because another process may have declared
+        // a cartridge lost.
         stuck.stream()
                 .flatMap(entry -> order.spots(entry).stream())
                 .map(Spot::store)

@@ -52,8 +52,9 @@ import org.scoutfs.tape.library.Mount;
 /** Stages all files that wait on one cartridge, in tape order. Not thread-safe. */
 final class TapeVisit implements TapeReader, CopyAccess {
     /**
-     * The maximum number of files in one run. Between two runs, the visit checks whether the requests still exist and
-     * whether other work waits, and ends finished requests together.
+     * The maximum number of files in one run, a group of neighbouring files that are staged together. Between two runs,
+     * the visit checks whether the requests still exist and whether other work waits, and ends finished requests
+     * together.
      */
     private static final int RUN_FILES = 256;
 
@@ -99,7 +100,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
         try {
             CartridgeRecord record = TapeStores.data(tape.store()).cartridges().get(tape.barcode());
             List<Entry> entries = stops.stream().map(Stop::entry).toList();
-            // The agent of another library may already have staged these files.
+            // Loads nothing if the cartridge is unknown or its files are no longer requested: the agent of another
+            // library may already have staged them.
             if (record == null
                     || entries.size() <= RUN_FILES
                             && TapeRecalls.requested(indexes(), entries).isEmpty()) {
@@ -179,7 +181,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
     }
 
     /**
-     * Stages the small files of a run together.
+     * Stages the small files among some neighbouring files on the cartridge together.
      *
      * @return the files that are online now; the others are staged one by one, which reports what is wrong
      */
@@ -208,9 +210,9 @@ final class TapeVisit implements TapeReader, CopyAccess {
     }
 
     /**
-     * Stages the file of the first remaining stop.
+     * Stages the first of the files that remain to be read from this cartridge.
      *
-     * @return false if the visit must end
+     * @return false if the reading of the cartridge must end
      */
     private boolean stage(Stop stop, Mount mount) throws IOException, FsException {
         Entry entry = stop.entry();

@@ -1,9 +1,17 @@
 package org.scoutfs.archive.tape.status;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.host.HostClock;
 
 /**
  * The last known status of the drives of a tape store.
@@ -14,6 +22,9 @@ import org.scoutfs.archive.status.ArchiveProgress;
  */
 public record TapeProgress(@Nullable LibraryReport library, long seconds, String writeProblem) {
     public static final TapeProgress UNKNOWN = new TapeProgress(null, 0, "");
+
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** Returns the tape status of a store, or null if it is not a tape store. */
     public static @Nullable TapeProgress of(ArchiveProgress progress) {
@@ -32,5 +43,23 @@ public record TapeProgress(@Nullable LibraryReport library, long seconds, String
                         LibraryReport.of(report),
                         ArchiveProgress.reportTime(report),
                         report.getOrDefault(ArchiveTrouble.STORE.line(), ""));
+    }
+
+    /**
+     * Waits until the agent with the drives, if one runs, reports the lost cartridges that the store's records have.
+     * Until then {@code scoutfs status} and the alerts would not show a loss. An agent reports a change within ten
+     * seconds.
+     */
+    public static void awaitLosses(ArchiveStore store, HostClock clock) throws IOException, InterruptedException {
+        TapeData data = TapeStores.data(store);
+        data.clearCaches();
+        List<String> lost = CartridgeRecord.barcodes(data.cartridges().all(), CartridgeRecord.State.LOST);
+        for (long start = clock.nanoTime(); clock.nanoTime() - start < REPORT_NANOS; clock.sleep(POLL_NANOS)) {
+            LibraryReport library =
+                    of(ArchiveProgress.reportOfArchiver(store, clock.wallTime().seconds())).library;
+            if (library == null || library.counts().lost().equals(lost) || !store.isLocked()) {
+                return;
+            }
+        }
     }
 }

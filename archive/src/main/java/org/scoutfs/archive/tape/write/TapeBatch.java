@@ -251,7 +251,7 @@ final class TapeBatch implements AutoCloseable {
             try {
                 return Transfer.resume(contents, before.members, before.origin);
             } catch (IOException e) {
-                // The file is written again from its start.
+                // Resuming has failed, so the file is written again from its start.
             }
         }
         begun.remove(file.inode());

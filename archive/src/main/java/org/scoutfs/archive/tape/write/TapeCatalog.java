@@ -48,14 +48,14 @@ public final class TapeCatalog implements StateListener {
 
     /**
      * Counts how often files on tape have received records. The next two fields hold the counts that the latest state
-     * and the last copy include.
+     * and the last copy of the catalog on tape include.
      */
     private final AtomicLong records = new AtomicLong();
 
     private volatile long recordsOfLatest;
     private long recordsOfLast;
 
-    /** The state that was the latest when the last copy was begun. */
+    /** The state that was the latest when the last copy of the catalog on tape was begun. */
     private volatile @Nullable CatalogState served;
 
     private volatile boolean known;
@@ -72,7 +72,7 @@ public final class TapeCatalog implements StateListener {
         void beforeFile(CartridgeWriter writer, BooleanSupplier stop) throws IOException;
     }
 
-    /** @param once whether new states are written only after {@link #makeUrgent} was called */
+    /** @param once whether new states of the catalog are written to tape only after {@link #makeUrgent} was called */
     TapeCatalog(ArchiveStore store, TapeSettings settings, boolean once, Host host, AgentLog log) {
         this.store = store;
         this.copies = new CatalogOnTape(store, host);
@@ -98,7 +98,7 @@ public final class TapeCatalog implements StateListener {
         recordsOfLatest = recordsBefore;
     }
 
-    /** Makes every new state due at once from now on. Any thread may call it. */
+    /** From now on, every new state of the catalog is due to be written to tape at once. Any thread may call it. */
     public void makeUrgent() {
         urgent = true;
     }
@@ -169,8 +169,8 @@ public final class TapeCatalog implements StateListener {
     }
 
     /**
-     * Returns the keeper for an additional writer, which may run on any thread. It only gives each cartridge its first
-     * copy, and leaves failures to the first writer.
+     * Returns the {@link Keeper} that gives each cartridge of an additional writer its first copy of the catalog, and
+     * does no more. It may run on any thread, and leaves failures to the first writer.
      */
     Keeper ofFurtherWriter() {
         Set<Label> seen = new HashSet<>();
@@ -182,7 +182,7 @@ public final class TapeCatalog implements StateListener {
                 try {
                     copies.write(writer, stop);
                 } catch (CatalogOnTape.SourceException _) {
-                    // Without the catalog, a rebuild still finds the files in the indexes.
+                    // The files are written anyway: without the catalog, a rebuild still finds them in the indexes.
                 }
             }
         };
@@ -193,7 +193,7 @@ public final class TapeCatalog implements StateListener {
         return recordsOfLatest > recordsOfLast && recordsOfLatest == records.get();
     }
 
-    /** Returns whether a new state can be expected soon after a batch. */
+    /** Returns whether a new state of the catalog can be expected soon after a batch of files was written. */
     boolean followsBatches() {
         return !once && !urgent && latest != null && !isRetryDelayed();
     }
@@ -224,7 +224,8 @@ public final class TapeCatalog implements StateListener {
         try {
             copies.write(writer, stop);
             check();
-            // Counts as written even if the store had a different latest state, or it would be due again and again.
+            // The state known here counts as written even if the store had a different latest state, or writing the
+            // catalog would be due again and again.
             served = before;
             recordsOfLast = recorded;
             writtenNanos = clock.nanoTime();

@@ -141,7 +141,7 @@ abstract class TapeContents implements Contents {
                 return into.asSlice(0, bytes);
             }
 
-            // The file may have been released since it was opened, and its recall may need the writer's drive.
+            // Fails if the file was released since it was opened, because its recall may need the writer's drive.
             private void requireOnline() throws IOException {
                 try {
                     if (file.state().offline() > state.offline()) {
@@ -154,7 +154,8 @@ abstract class TapeContents implements Contents {
 
             @Override
             long nextStored(long offset) throws IOException {
-                // A seek would block behind a program that waits to change the released file.
+                // Checks first that the file is online, because a seek would block behind a program that waits to
+                // change the released file.
                 requireOnline();
                 try {
                     long data = file.nextData(offset);

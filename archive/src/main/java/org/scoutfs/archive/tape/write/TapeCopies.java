@@ -147,7 +147,9 @@ public final class TapeCopies implements StoreWriter {
         return queue.collect(RECORDS);
     }
 
-    /** Does not start a batch, because that is too costly just for a state of the catalog. */
+    /**
+     * Does not start writing the queued files, because a batch on tape is too costly just for a state of the catalog.
+     */
     @Override
     public void flush() {
         flushing = false;
@@ -169,7 +171,7 @@ public final class TapeCopies implements StoreWriter {
         catalog.recorded();
     }
 
-    /** Keeps the queue, because its files may already be on tape. */
+    /** Keeps the queue of files to write, because they may already be on tape. */
     @Override
     public void close() {
         flushing = false;
@@ -269,7 +271,8 @@ public final class TapeCopies implements StoreWriter {
                     } else if (batchFollows) {
                         libraries.of(store).keepLoaded(libraries.writers(store).last());
                     } else if (failure != null && queue.size() == 0) {
-                        // The failure concerned a copy of the catalog that is no longer needed.
+                        // No file waits, so the failure concerned a copy of the catalog that is no longer needed, and
+                        // is cleared.
                         recovered();
                     }
                 },
@@ -349,7 +352,7 @@ public final class TapeCopies implements StoreWriter {
             }
             writer.confirm();
         } catch (NoCartridgeException e) {
-            // The first writer reports the lack of cartridges, if it has none either.
+            // This additional writer just ends. The first writer reports the lack of cartridges, if it has none either.
         }
     }
 

@@ -119,7 +119,7 @@ final class TapeQueue {
                         || clock.nanoTime() - waiting.firstEntry().getValue().sinceNanos >= waitNanos);
     }
 
-    /** Returns whether a writer that is already at work should continue. */
+    /** Returns whether enough files wait for a writer that is already at work to continue. */
     synchronized boolean hasMore(boolean now) {
         return isDue(now) || waitingBytes >= batchBytes / 8 + 1 || waiting.size() >= MORE_FILES;
     }

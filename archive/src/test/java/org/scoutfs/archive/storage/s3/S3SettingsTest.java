@@ -50,7 +50,7 @@ class S3SettingsTest {
     @CsvSource({
         "s3://, names no bucket",
         "s3:///p, names no bucket",
-        "s3://b/../c, as one",
+        "s3://b/../c, or a step",
         "s3://b//c, empty step",
         "s3://b?region, not of the form",
         "s3://b?colour=red, one of endpoint",

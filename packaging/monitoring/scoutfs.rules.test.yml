@@ -690,7 +690,7 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is suspect"
-              description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
+              description: "Run 'scoutfs tape verify -p MOUNT BARCODE'; if it stays suspect, run 'scoutfs tape repack' on it."
       - alertname: ScoutfsCartridgeLost
         eval_time: 3m
       - alertname: ScoutfsCartridgeLost

@@ -412,7 +412,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: a cartridge is suspect"
-          description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
+          description: "Run 'scoutfs tape verify -p MOUNT BARCODE'; if it stays suspect, run 'scoutfs tape repack' on it."
 
       - alert: ScoutfsCartridgesLow
         expr: max by (store) (scoutfs_tape_cartridges_free) == 0

@@ -302,7 +302,7 @@ public enum Alert {
     CARTRIDGE_SUSPECT(
             Severity.WARNING,
             "a cartridge is suspect",
-            "run 'scoutfs tape repack -p MOUNT BARCODE'",
+            "run 'scoutfs tape verify -p MOUNT BARCODE'; if it stays suspect, run 'scoutfs tape repack' on it",
             "A read has failed, or its record is damaged. No file is released by a copy on it."),
     CARTRIDGES_LOW(
             Severity.WARNING,

@@ -7,6 +7,7 @@ import org.scoutfs.app.archive.JobTerminal;
 import org.scoutfs.app.archive.StoresOrVolume;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.jobs.Barcodes;
+import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
@@ -34,13 +35,20 @@ abstract class JobCommand extends CommandWithHelp implements Callable<Integer> {
         try (Host host = Host.system();
                 ArchiveStore opened = store.openTape(host)) {
             new JobTerminal(commandLine()).run(host, List.of(opened), null, kind(), arguments);
-            after(opened, host);
+            if (changesAlerts()) {
+                TapeProgress.awaitReport(opened, host.clock());
+            }
         }
         return 0;
     }
 
-    /** Is called when the job has succeeded, while the store is still open. */
-    void after(ArchiveStore store, Host host) throws IOException, InterruptedException {}
+    /**
+     * Whether the job changes which cartridges are lost or suspect. The command then ends only when the status shows
+     * it.
+     */
+    boolean changesAlerts() {
+        return false;
+    }
 
     final List<String> barcodes(List<String> typed) {
         for (String barcode : typed) {

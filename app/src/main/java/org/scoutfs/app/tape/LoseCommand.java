@@ -1,11 +1,7 @@
 package org.scoutfs.app.tape;
 
-import java.io.IOException;
 import java.util.List;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.maintenance.Losses;
-import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,7 +37,7 @@ final class LoseCommand extends JobCommand {
     }
 
     @Override
-    void after(ArchiveStore store, Host host) throws IOException, InterruptedException {
-        TapeProgress.awaitLosses(store, host.clock());
+    boolean changesAlerts() {
+        return true;
     }
 }

@@ -64,4 +64,9 @@ final class RepackCommand extends JobCommand {
         arguments.addAll(0, barcodes(barcodes));
         return arguments;
     }
+
+    @Override
+    boolean changesAlerts() {
+        return true;
+    }
 }

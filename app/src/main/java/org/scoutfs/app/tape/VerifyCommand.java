@@ -55,4 +55,9 @@ final class VerifyCommand extends JobCommand {
         }
         return all ? List.of(CartridgeCheck.ALL) : barcodes(barcodes);
     }
+
+    @Override
+    boolean changesAlerts() {
+        return true;
+    }
 }

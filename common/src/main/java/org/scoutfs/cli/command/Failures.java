@@ -129,7 +129,7 @@ public final class Failures {
         if (e instanceof FsException) {
             return !WITH_OWN_REASONS.contains(command.split(" ", 2)[0])
                     || LITERAL.contains(errno)
-                    || errno.text().equals(e.getMessage());
+                    || (errno.text().equals(e.getMessage()) && e.getCause() == null);
         }
         // Other exceptions get EIO for lack of a better errno.
         return errno != Errno.EIO || e instanceof DeviceException || e.getMessage() == null;

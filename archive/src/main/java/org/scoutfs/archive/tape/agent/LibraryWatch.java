@@ -47,9 +47,8 @@ final class LibraryWatch {
         List<CartridgeRecord> all = cartridges();
         Set<String> own = all.stream().map(CartridgeRecord::barcode).collect(Collectors.toSet());
         Set<String> present = Set.copyOf(state.barcodes());
-        Set<String> suspect = records.damaged();
-        suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.SUSPECT));
-        suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.DISABLED));
+        // Without any record, the store is listed only now and then.
+        Set<String> suspect = all.isEmpty() ? records.damaged() : records.suspect();
         long free = all.stream()
                 .filter(record -> record.isEmpty() && record.state() == CartridgeRecord.State.OPEN)
                 .filter(record -> present.contains(record.barcode())

@@ -169,4 +169,13 @@ public final class CartridgeRecords {
             changing.unlock();
         }
     }
+
+    /** Returns the barcodes of the cartridges that are suspect or disabled, or whose records are damaged. */
+    public Set<String> suspect() throws IOException {
+        List<CartridgeRecord> all = all();
+        Set<String> suspect = damaged();
+        suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.SUSPECT));
+        suspect.addAll(CartridgeRecord.barcodes(all, CartridgeRecord.State.DISABLED));
+        return suspect;
+    }
 }

@@ -3,6 +3,7 @@ package org.scoutfs.archive.tape.status;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -46,18 +47,22 @@ public record TapeProgress(@Nullable LibraryReport library, long seconds, String
     }
 
     /**
-     * Waits until the agent with the drives, if one runs, reports the lost cartridges that the store's records have.
-     * Until then {@code scoutfs status} and the alerts would not show a loss. An agent reports a change within ten
-     * seconds.
+     * Waits until the agent with the drives, if one runs, reports the same lost and suspect cartridges as the store's
+     * records have. Until then {@code scoutfs status} and the alerts would show the earlier ones. An agent reports a
+     * change within ten seconds.
      */
-    public static void awaitLosses(ArchiveStore store, HostClock clock) throws IOException, InterruptedException {
+    public static void awaitReport(ArchiveStore store, HostClock clock) throws IOException, InterruptedException {
         TapeData data = TapeStores.data(store);
         data.clearCaches();
         List<String> lost = CartridgeRecord.barcodes(data.cartridges().all(), CartridgeRecord.State.LOST);
+        Set<String> suspect = data.cartridges().suspect();
         for (long start = clock.nanoTime(); clock.nanoTime() - start < REPORT_NANOS; clock.sleep(POLL_NANOS)) {
             LibraryReport library =
                     of(ArchiveProgress.reportOfArchiver(store, clock.wallTime().seconds())).library;
-            if (library == null || library.counts().lost().equals(lost) || !store.isLocked()) {
+            if (library == null
+                    || !store.isLocked()
+                    || (library.counts().lost().equals(lost)
+                            && Set.copyOf(library.counts().suspect()).equals(suspect))) {
                 return;
             }
         }

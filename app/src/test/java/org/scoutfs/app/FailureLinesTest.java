@@ -33,7 +33,7 @@ class FailureLinesTest {
                 .isEqualTo("it is not blank\nscoutfs: tape label failed\n");
         assertThat(failure(new FsException(Errno.EIO, "", new IOException("shown already")), "tape", "verify"))
                 .isEqualTo("scoutfs: tape verify failed\n");
-        assertThat(Failures.line(new FsException(Errno.ESTALE, "the store is behind")))
+        assertThat(Failures.reason(new FsException(Errno.ESTALE, "the store is behind")))
                 .isEqualTo("the store is behind");
     }
 

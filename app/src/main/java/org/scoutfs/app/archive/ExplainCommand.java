@@ -51,7 +51,7 @@ final class ExplainCommand extends ListingCommand {
                     }
                     failed++;
                     errno = e.errno();
-                    remark(path + ": " + Failures.line(e));
+                    remark(path + ": " + Failures.reason(e));
                 }
             }
         }

@@ -156,7 +156,7 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
                 if (isNamed && named.size() == 1) {
                     throw e;
                 }
-                failed(Failures.line(e));
+                failed(Failures.reason(e));
                 return;
             }
             action.on(path, ino);

@@ -221,7 +221,7 @@ public final class Agent {
             if (options.isService() && !signal.isStopped()) {
                 throw e;
             }
-            log.problem(Failures.line(e));
+            log.problem(Failures.reason(e));
             return End.INCOMPLETE;
         } catch (IOException e) {
             threads.requireAlive();

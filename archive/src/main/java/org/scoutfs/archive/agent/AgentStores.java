@@ -106,7 +106,8 @@ public final class AgentStores {
             if (!volume.isAlive()) {
                 throw e;
             }
-            log.problem("cannot save the list of stores in the volume, so commands need --store: " + Failures.line(e));
+            log.problem(
+                    "cannot save the list of stores in the volume, so commands need --store: " + Failures.reason(e));
             settings = learn.apply(before);
             seen = before;
         }

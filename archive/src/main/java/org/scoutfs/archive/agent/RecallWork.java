@@ -153,7 +153,7 @@ final class RecallWork implements AutoCloseable {
             drained = requests.drain();
         } catch (FsException e) {
             if (!threads.isEnding()) {
-                log.problem(REQUESTS_FAIL + ": " + Failures.line(e));
+                log.problem(REQUESTS_FAIL + ": " + Failures.reason(e));
             }
         }
         return devices.awaitRecalls() && drained;

@@ -160,7 +160,7 @@ public final class SessionThreads {
     }
 
     static String reason(Exception failure) {
-        return failure instanceof FsException fs ? Failures.line(fs) : Reason.of(failure);
+        return failure instanceof FsException fs ? Failures.reason(fs) : Reason.of(failure);
     }
 
     /**

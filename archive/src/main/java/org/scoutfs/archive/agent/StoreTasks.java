@@ -161,7 +161,7 @@ final class StoreTasks {
             throw e;
         } catch (FsException e) {
             if (context.volume().isAlive()) {
-                work.failed(new IOException("the volume fails: " + Failures.line(e), e));
+                work.failed(new IOException("the volume fails: " + Failures.reason(e), e));
             }
             throw e;
         } finally {

@@ -141,7 +141,7 @@ public final class CatalogPruner {
             } catch (ObjectException e) {
                 throw new DamagedStateException(state, latest == null, String.valueOf(e.getMessage()), e);
             } catch (FsException e) {
-                throw new DamagedStateException(state, latest == null, Failures.line(e), e);
+                throw new DamagedStateException(state, latest == null, Failures.reason(e), e);
             }
         }
         return latest;

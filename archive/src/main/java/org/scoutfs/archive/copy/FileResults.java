@@ -67,7 +67,7 @@ public final class FileResults {
             if (!volume.isAlive()) {
                 throw e;
             }
-            return failed(ino, Failures.line(e));
+            return failed(ino, Failures.reason(e));
         } catch (ColdObjectException e) {
             report(ino);
             log.troubles().reportCold(ino, volume.name(ino));

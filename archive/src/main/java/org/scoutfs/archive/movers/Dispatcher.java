@@ -172,7 +172,7 @@ final class Dispatcher<T> {
             movers.values().forEach(MoverState::pause);
             if (!given.isEmpty() && !context.isStopped() && context.volume().isAlive()) {
                 context.log()
-                        .info("cannot share work with other hosts, so this host does it itself: " + Failures.line(e));
+                        .info("cannot share work with other hosts, so this host does it itself: " + Failures.reason(e));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

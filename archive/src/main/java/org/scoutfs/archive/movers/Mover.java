@@ -189,7 +189,7 @@ public final class Mover {
             }
         } catch (FsException | IOException e) {
             if (!context.isStopped()) {
-                String why = e instanceof FsException fs ? Failures.line(fs) : Reason.of(e);
+                String why = e instanceof FsException fs ? Failures.reason(fs) : Reason.of(e);
                 context.log()
                         .problem("cannot finish a batch of "
                                 + Counted.of(batch.files().size(), "file")

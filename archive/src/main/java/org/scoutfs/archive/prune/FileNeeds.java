@@ -64,7 +64,7 @@ final class FileNeeds {
             if (!volume.isAlive()) {
                 throw e;
             }
-            report.problem(volume.name(ino) + ": " + Failures.line(e) + "; its copies stay");
+            report.problem(volume.name(ino) + ": " + Failures.reason(e) + "; its copies stay");
             return Verdict.NEEDED;
         }
     }

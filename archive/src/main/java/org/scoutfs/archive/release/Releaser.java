@@ -392,7 +392,7 @@ public final class Releaser {
                 case ESTALE -> Result.of(volume.isOpenable(file.ino()) ? Outcome.CHANGED : Outcome.NOTHING);
                 case ENOENT -> Result.of(Outcome.NOTHING);
                 case ETXTBSY -> new Result(Outcome.EXECUTED, 0, Holds.IN_USE_SECONDS);
-                default -> refusals.refuse(file.ino(), Failures.line(e), true);
+                default -> refusals.refuse(file.ino(), Failures.reason(e), true);
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

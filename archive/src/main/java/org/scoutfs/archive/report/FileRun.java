@@ -100,7 +100,7 @@ public final class FileRun {
             if (Volume.isGone(e) && !volume.isOpenable(ino)) {
                 return true;
             }
-            why = Failures.line(e);
+            why = Failures.reason(e);
         }
         fail(ino, path, why);
         return false;

@@ -138,6 +138,6 @@ public final class RuleBook {
         if (why.errno() == Errno.ENOSPC || why.errno() == Errno.EROFS || !volume.isAlive()) {
             throw why;
         }
-        log.problem("cannot read or mark " + volume.name(ino) + ": " + Failures.line(why));
+        log.problem("cannot read or mark " + volume.name(ino) + ": " + Failures.reason(why));
     }
 }

@@ -194,7 +194,7 @@ public final class ProgramRecalls {
             try {
                 handleResult(ino, uid, result);
             } catch (FsException e) {
-                reportPostponed(ino, Failures.line(e));
+                reportPostponed(ino, Failures.reason(e));
             } finally {
                 awaitedBytes.remove(ino);
                 turns.incrementAndGet();

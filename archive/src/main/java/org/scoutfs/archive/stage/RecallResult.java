@@ -53,8 +53,8 @@ public sealed interface RecallResult {
                 case null -> null;
                 case FsException e
                 when e.errno() == Errno.ENOSPC || e.errno() == Errno.EDQUOT ->
-                    "the volume has no space for it: " + Failures.line(e);
-                case FsException e -> Failures.line(e);
+                    "the volume has no space for it: " + Failures.reason(e);
+                case FsException e -> Failures.reason(e);
                 case ObjectException e -> Reason.of(e);
                 default -> "the store does not answer: " + Reason.of(why);
             };

@@ -146,7 +146,9 @@ public final class Recaller {
                     case EPERM, EACCES, EINVAL, EFBIG -> FailureMark.STAGE_REFUSED;
                     default -> null;
                 };
-        return forGood == null ? new RecallResult.Later(e) : new RecallResult.Failed(forGood, Failures.line(e), false);
+        return forGood == null
+                ? new RecallResult.Later(e)
+                : new RecallResult.Failed(forGood, Failures.reason(e), false);
     }
 
     /** Logs that the request for a file has failed for good. */

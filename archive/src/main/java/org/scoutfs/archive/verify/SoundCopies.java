@@ -151,9 +151,9 @@ final class SoundCopies {
             }
             if (e.errno() == Errno.EROFS || e.errno() == Errno.ENOSPC) {
                 addsSums = false;
-                log.problem("cannot add the SHA-256 to files that lack it: " + Failures.line(e));
+                log.problem("cannot add the SHA-256 to files that lack it: " + Failures.reason(e));
             } else if (!Volume.isGone(e)) {
-                log.problem("cannot add the SHA-256 to " + volume.name(ino) + ": " + Failures.line(e));
+                log.problem("cannot add the SHA-256 to " + volume.name(ino) + ": " + Failures.reason(e));
             }
         }
     }

@@ -40,14 +40,7 @@ public final class Failures {
 
     /** These errnos are never thrown for another reason than their text gives. */
     private static final Set<Errno> LITERAL = EnumSet.of(
-            Errno.EACCES,
-            Errno.ENOSPC,
-            Errno.EDQUOT,
-            Errno.EROFS,
-            Errno.ENOTDIR,
-            Errno.ENAMETOOLONG,
-            Errno.ENOTCONN,
-            Errno.ENODEV);
+            Errno.EACCES, Errno.ENOSPC, Errno.EDQUOT, Errno.EROFS, Errno.ENOTDIR, Errno.ENAMETOOLONG, Errno.ENOTCONN);
 
     private Failures() {}
 
@@ -66,7 +59,7 @@ public final class Failures {
             }
             return FAILED;
         }
-        err.println(PastedText.explained(EmptyWords.given(reason(e, name))));
+        err.println(PastedText.explained(EmptyWords.given(mistake(e, name))));
         err.println(wrapped("Try `" + name + " --help' or `" + name + " --usage' for more information."));
         return USAGE;
     }
@@ -75,7 +68,7 @@ public final class Failures {
      * A value that cannot be read has a line of its own, as the reference's commands print it, before the line of the
      * command.
      */
-    private static String reason(ParameterException e, String name) {
+    private static String mistake(ParameterException e, String name) {
         if (e.getCause() instanceof TypeConversionException value && e.getArgSpec() != null) {
             ArgSpec argument = e.getArgSpec();
             String which = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
@@ -143,11 +136,25 @@ public final class Failures {
         };
     }
 
-    /** Returns one line for a failure: its message, and the errno if that adds to the message. */
+    /**
+     * Returns one line for a failure: its message, and behind that the errno unless the message has its text already.
+     */
     public static String line(FsException e) {
+        return line(e, true);
+    }
+
+    /**
+     * Returns one line for a failure of the archive. It is like {@link #line}, but leaves out an errno that may
+     * mislead.
+     */
+    public static String reason(FsException e) {
+        return line(e, LITERAL.contains(e.errno()));
+    }
+
+    private static String line(FsException e, boolean withErrno) {
         Errno errno = e.errno();
         String text = String.valueOf(e.getMessage());
-        String whole = text.contains(errno.text()) || !LITERAL.contains(errno) ? text : text + " [" + text(errno) + "]";
+        String whole = !withErrno || text.contains(errno.text()) ? text : text + " [" + text(errno) + "]";
         return isAboutNames(errno) ? PastedText.explained(whole) : whole;
     }
 

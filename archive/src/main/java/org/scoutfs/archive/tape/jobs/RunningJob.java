@@ -80,7 +80,7 @@ final class RunningJob {
             failed = context.hasOnlyBadArguments() ? JobReport.State.REFUSED : failed;
             return Reason.of(e);
         } catch (FsException e) {
-            return Failures.line(e);
+            return Failures.reason(e);
         } catch (IOException | InterruptedException e) {
             return Reason.of(e);
         } catch (UncheckedIOException e) {

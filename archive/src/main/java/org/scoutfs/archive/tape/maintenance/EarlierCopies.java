@@ -67,7 +67,8 @@ final class EarlierCopies {
                         .forEachInode((_, ino, inode) ->
                                 ArchiveRecord.all(ino, inode).keySet().forEach(this::add));
             } catch (FsException e) {
-                throw new IOException("the catalog of " + store.location() + " cannot be read: " + Failures.line(e), e);
+                throw new IOException(
+                        "the catalog of " + store.location() + " cannot be read: " + Failures.reason(e), e);
             }
         }
         boolean any = wanted.stream()

@@ -99,9 +99,9 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
             }
         } catch (FsException e) {
             if (!staging.volume().isAlive()) {
-                throw new IOException("the volume has failed: " + Failures.line(e), e);
+                throw new IOException("the volume has failed: " + Failures.reason(e), e);
             }
-            throw new DamagedObjectException(Failures.line(e));
+            throw new DamagedObjectException(Failures.reason(e));
         }
     }
 

@@ -215,7 +215,7 @@ public final class TapeRecalls {
         } catch (IOException | FsException e) {
             failing.failed(tape);
             if (!staging.context().isStopped() && staging.volume().isAlive()) {
-                String why = e instanceof FsException fs ? Failures.line(fs) : Reason.of(e);
+                String why = e instanceof FsException fs ? Failures.reason(fs) : Reason.of(e);
                 staging.log().problem("cannot stage from the cartridge " + tape.barcode() + ", will try again: " + why);
             }
         } finally {

@@ -325,7 +325,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
                 throw new OnTapeException(store, location, tarFile);
             }
         } catch (FsException e) {
-            throw new IOException("the volume has failed: " + Failures.line(e), e);
+            throw new IOException("the volume has failed: " + Failures.reason(e), e);
         }
         Objects.requireNonNull(reader).readIndex(store, location, tarFile);
     }

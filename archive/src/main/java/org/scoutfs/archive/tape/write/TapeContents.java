@@ -136,7 +136,7 @@ abstract class TapeContents implements Contents {
                     if (e.errno() == Errno.EIO) {
                         requireOnline();
                     }
-                    throw new IOException(Failures.line(e), e);
+                    throw new IOException(Failures.reason(e), e);
                 }
                 return into.asSlice(0, bytes);
             }
@@ -148,7 +148,7 @@ abstract class TapeContents implements Contents {
                         throw new ChangedException();
                     }
                 } catch (FsException e) {
-                    throw new IOException(Failures.line(e), e);
+                    throw new IOException(Failures.reason(e), e);
                 }
             }
 
@@ -161,7 +161,7 @@ abstract class TapeContents implements Contents {
                     long data = file.nextData(offset);
                     return data < 0 ? size : data;
                 } catch (FsException e) {
-                    throw new IOException(Failures.line(e), e);
+                    throw new IOException(Failures.reason(e), e);
                 }
             }
 
@@ -173,7 +173,7 @@ abstract class TapeContents implements Contents {
                         throw new ChangedException();
                     }
                 } catch (FsException e) {
-                    throw new IOException(Failures.line(e), e);
+                    throw new IOException(Failures.reason(e), e);
                 }
             }
         };

@@ -290,7 +290,7 @@ public final class TapeCopies implements StoreWriter {
         } catch (IOException e) {
             failed(e, stop);
         } catch (FsException e) {
-            failed(new IOException("the volume has failed: " + Failures.line(e), e), stop);
+            failed(new IOException("the volume has failed: " + Failures.reason(e), e), stop);
         }
     }
 

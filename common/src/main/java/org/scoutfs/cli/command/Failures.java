@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.EnumSet;
@@ -40,7 +41,15 @@ public final class Failures {
 
     /** These errnos are never thrown for another reason than their text gives. */
     private static final Set<Errno> LITERAL = EnumSet.of(
-            Errno.EACCES, Errno.ENOSPC, Errno.EDQUOT, Errno.EROFS, Errno.ENOTDIR, Errno.ENAMETOOLONG, Errno.ENOTCONN);
+            Errno.EACCES,
+            Errno.EPERM,
+            Errno.EEXIST,
+            Errno.ENOSPC,
+            Errno.EDQUOT,
+            Errno.EROFS,
+            Errno.ENOTDIR,
+            Errno.ENAMETOOLONG,
+            Errno.ENOTCONN);
 
     private Failures() {}
 
@@ -122,10 +131,21 @@ public final class Failures {
         if (e instanceof FsException) {
             return !WITH_OWN_REASONS.contains(command.split(" ", 2)[0])
                     || LITERAL.contains(errno)
+                    || comesFromAFile(e, errno)
                     || (errno.text().equals(e.getMessage()) && e.getCause() == null);
         }
         // Other exceptions get EIO for lack of a better errno.
         return errno != Errno.EIO || e instanceof DeviceException || e.getMessage() == null;
+    }
+
+    /** Whether a failure has its errno from a call on a file. */
+    private static boolean comesFromAFile(Exception e, Errno errno) {
+        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof FileSystemException file && errno != Errno.EIO && errno(file) == errno) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether it may come from a name or value that is not what it looks like. */

@@ -17,7 +17,6 @@
     </licenses>
 
     <modules>
-        <!-- First, so that a formatting mistake is reported in seconds and not after the tests. -->
         <module>build/formatter</module>
         <module>bom</module>
         <module>core</module>

@@ -292,7 +292,7 @@ tests:
           - exp_labels: {severity: warning, store: /gone, instance: "a:1"}
             exp_annotations:
               summary: "/gone on a:1: the archive store cannot be reached"
-              description: "Mount the store; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
+              description: "Mount the store, or start its server; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
 
   - name: at one mount waits begin and end, at another they only begin
     interval: 1m

@@ -264,7 +264,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }} on {{ $labels.instance }}: the archive store cannot be reached"
-          description: "Mount the store; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
+          description: "Mount the store, or start its server; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
 
       # Every host that looks at the store says the same.
       - alert: ScoutfsArchiveStoreFails

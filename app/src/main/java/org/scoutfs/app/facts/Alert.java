@@ -245,8 +245,8 @@ public enum Alert {
     ARCHIVE_STORE_DOWN(
             Severity.WARNING,
             "the archive store cannot be reached",
-            "mount the store; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store"
-                    + " lose'",
+            "mount the store, or start its server; 'scoutfs archive status' shows the cause. If it is destroyed, see"
+                    + " 'scoutfs archive store lose'",
             "The store or its volume is not mounted on this host, or does not answer."),
     ARCHIVE_STORE_FAILS(
             Severity.WARNING,

@@ -134,7 +134,11 @@ public final class StatusCommand extends ListingCommand {
             throws FsException, IOException {
         List<ArchiveSummary.Store> rows = new ArrayList<>();
         List<String> notes = new ArrayList<>();
+        List<Problem> problems = Problem.of(List.of(), figures.stores(), nowSeconds);
         for (ArchiveStore store : stores.all()) {
+            if (TapeStores.isTapeStore(store)) {
+                problems = TapeProblems.withPresentLosses(problems, store);
+            }
             String host = ArchiveProgress.reportOfArchiver(store, nowSeconds).getOrDefault("host", "");
             rows.add(row(stores.settings().store(store.id()), store.location(), figures, host));
             remarks(volume, target.mountPath(), store)
@@ -160,12 +164,7 @@ public final class StatusCommand extends ListingCommand {
             notes.add("the search for files that are only in stores that are no longer used is not complete");
         }
         return new ArchiveSummary(
-                rows,
-                figures,
-                volume.space().usedPercent(),
-                RecallStatus.of(volume),
-                notes,
-                Problem.of(List.of(), figures.stores(), nowSeconds));
+                rows, figures, volume.space().usedPercent(), RecallStatus.of(volume), notes, problems);
     }
 
     private static ArchiveSummary.Store row(

@@ -56,7 +56,8 @@ public final class TapeProblems {
     }
 
     /**
-     * With the losses by the store's records in place of the reported ones: a report is some seconds old, or missing.
+     * Returns the problems with the lost cartridges of one tape store taken from its records. The agent's report of
+     * them may be some seconds old, or missing.
      */
     public static List<Problem> withPresentLosses(List<Problem> reported, ArchiveStore store) throws IOException {
         List<CartridgeRecord> all = TapeStores.data(store).cartridges().all();
@@ -65,7 +66,8 @@ public final class TapeProblems {
                 CartridgeRecord.barcodes(all, CartridgeRecord.State.LOST),
                 CartridgeRecord.barcodes(all, CartridgeRecord.State.UNSEEN));
         reported.stream()
-                .filter(problem -> !problem.alert().equals(Alert.CARTRIDGE_LOST.alertName()))
+                .filter(problem -> !problem.alert().equals(Alert.CARTRIDGE_LOST.alertName())
+                        || !problem.where().equals(store.location()))
                 .forEach(found::add);
         return found;
     }

@@ -9,6 +9,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
@@ -34,12 +35,24 @@ abstract class JobCommand extends CommandWithHelp implements Callable<Integer> {
         List<String> arguments = arguments();
         try (Host host = Host.system();
                 ArchiveStore opened = store.openTape(host)) {
-            new JobTerminal(commandLine()).run(host, List.of(opened), null, kind(), arguments);
-            if (changesAlerts()) {
-                TapeProgress.awaitReport(opened, host.clock());
+            try {
+                new JobTerminal(commandLine()).run(host, List.of(opened), null, kind(), arguments);
+            } catch (FsException e) {
+                // A job that has reported damage fails, and has made a cartridge suspect.
+                if (e.errno() == Errno.EIO) {
+                    awaitAlerts(opened, host);
+                }
+                throw e;
             }
+            awaitAlerts(opened, host);
         }
         return 0;
+    }
+
+    private void awaitAlerts(ArchiveStore opened, Host host) throws IOException, InterruptedException {
+        if (changesAlerts()) {
+            TapeProgress.awaitReport(opened, host.clock());
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.InProcess;
 
 /**
  * The blocks of docs/tape.md that are marked {@code sh} run as they stand there, and print the lines of the
@@ -67,12 +69,26 @@ class TapePageIT {
                     dir.resolve("agent.log"),
                     Map.of("SCOUTFS_TAPE_FOLDER", dir + "/library"))) {
                 agent.start();
-                Programs.shell(120, "seq 100000 | cmp - '%s/report'".formatted(restored.mountPoint()));
+                String mount = restored.mountPoint().toString();
+                Programs.shell(120, "seq 100000 | cmp - '%s/report'".formatted(mount));
+
+                await().untilAsserted(() -> assertThat(status()).doesNotContain("no agent reports"));
+                String lost = "a cartridge is lost, and not repacked yet: A00002L9";
+                Programs.scoutfs("tape", "lose", "-p", mount, "A00002L9");
+                assertThat(status()).as("as soon as the command has ended").contains(lost);
                 agent.stop();
+                assertThat(InProcess.run("archive", "status", "--summary", "-p", mount)
+                                .out())
+                        .as("without an agent")
+                        .contains(lost);
             }
             restored.unmount();
             restored.check();
         }
+    }
+
+    private String status() {
+        return InProcess.run("status", "--store", dir + "/new").out();
     }
 
     private String here(String text, TestVolume volume) {

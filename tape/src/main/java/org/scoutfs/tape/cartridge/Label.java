@@ -90,7 +90,7 @@ public record Label(String store, String barcode, long labelling, int blockBytes
 
     /**
      * Returns the barcode in a label of any format version, or an empty string if the block is not a label. This only
-     * identifies the cartridge; whoever uses it must still check the label.
+     * identifies the cartridge; the caller must still check the label.
      */
     public static String barcodeIn(MemorySegment block) {
         Line line = firstLine(block);

@@ -265,11 +265,17 @@ public final class Simulation implements AutoCloseable {
                     continue;
                 }
                 Thread thread = entry.getKey();
-                switch (thread.getState()) {
-                    case WAITING, TERMINATED -> {}
-                    case TIMED_WAITING -> throw forbidden(thread, TIMED_WAIT);
-                    case BLOCKED -> blocked = thread;
-                    case NEW, RUNNABLE -> straggler = thread;
+                // This is no switch, because that would load a class at its first use. Loading from a jar takes a
+                // monitor
+                // of the JDK's cleaner. If a blocked thread is ahead in its queue, each would wait for the other for
+                // ever.
+                Thread.State state = thread.getState();
+                if (state == Thread.State.TIMED_WAITING) {
+                    throw forbidden(thread, TIMED_WAIT);
+                } else if (state == Thread.State.BLOCKED) {
+                    blocked = thread;
+                } else if (state == Thread.State.NEW || state == Thread.State.RUNNABLE) {
+                    straggler = thread;
                 }
             }
             lock.lock();

@@ -265,10 +265,8 @@ public final class Simulation implements AutoCloseable {
                     continue;
                 }
                 Thread thread = entry.getKey();
-                // This is no switch, because that would load a class at its first use. Loading from a jar takes a
-                // monitor
-                // of the JDK's cleaner. If a blocked thread is ahead in its queue, each would wait for the other for
-                // ever.
+                // A switch would load a class at its first use, which takes a monitor of the JDK's cleaner. If a
+                // blocked thread is ahead in that monitor's queue, it and this thread would wait for each other.
                 Thread.State state = thread.getState();
                 if (state == Thread.State.TIMED_WAITING) {
                     throw forbidden(thread, TIMED_WAIT);

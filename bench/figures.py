@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures the figures of docs/dev/benchmarks.md, and prints them as Markdown with commit, machine and spread. Progress goes to stderr.
 
-Needs root, an idle machine, an hour, 60 GiB of disk, and the programs that the scripts of the parts name in their first lines.
+Needs root, an idle machine, up to two hours, 60 GiB of disk, and the programs that the scripts of the parts name in their first lines.
 BENCH_ROUNDS has the rounds of the parts archive, far and movers, default 3.
 """
 

@@ -124,7 +124,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: the store has missed a restore, and gets no copies"
-              description: "Run 'scoutfs archive adopt', and restart the agents."
+              description: "Run 'scoutfs archive adopt -p MOUNT', and restart the agents."
 
   - name: what an administrator has to know within 15 s, with looks every few seconds
     interval: 5s
@@ -167,7 +167,7 @@ tests:
           - exp_labels: {severity: warning, fsid: "1"}
             exp_annotations:
               summary: "Volume 1: not all quorum slots are mounted: a host has died or has unmounted (only 2)"
-              description: "'scoutfs quorum status' shows the slots. Look at the missing host and mount the volume there again: with half of them missing everything waits."
+              description: "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with half of them missing everything waits."
       - alertname: ScoutfsFileLocksLocal
         eval_time: 50s
       - alertname: ScoutfsFileLocksLocal
@@ -237,7 +237,7 @@ tests:
           - exp_labels: {severity: critical, fsid: "1"}
             exp_annotations:
               summary: "Volume 1: dead mounts are not fenced yet: all others wait until that is done"
-              description: "Look at the fence agent of the leader's host: journalctl -u scoutfs-fenced."
+              description: "Check the fence agent of the leader's host: journalctl -u scoutfs-fenced."
 
   - name: merges end on volume 1, hang on volume 2, and nothing is written on volume 3
     interval: 1m
@@ -292,7 +292,23 @@ tests:
           - exp_labels: {severity: warning, store: /gone, instance: "a:1"}
             exp_annotations:
               summary: "/gone on a:1: the archive store cannot be reached"
-              description: "Mount the store, or start its server; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
+              description: "Mount the store, or start its server; 'scoutfs archive status -p MOUNT' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
+
+  - name: a new store is filled for twenty minutes
+    interval: 1m
+    input_series:
+      - series: 'scoutfs_archive_lacks_released_files{fsid="1", store="/new", instance="a:1"}'
+        values: 1x20 0x10
+    alert_rule_test:
+      - alertname: ScoutfsArchiveStoreFilling
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, fsid: "1", store: /new}
+            exp_annotations:
+              summary: "/new: released files have no copy in this store yet"
+              description: "Wait: the agent copies them from the other stores. Keep those stores until this warning has ended."
+      - alertname: ScoutfsArchiveStoreFilling
+        eval_time: 25m
 
   - name: at one mount waits begin and end, at another they only begin
     interval: 1m
@@ -314,7 +330,7 @@ tests:
           - exp_labels: {severity: warning, mountpoint: /b, instance: "a:1"}
             exp_annotations:
               summary: "/b on a:1: operations wait for contents from the archive (41)"
-              description: "Check that an archive agent runs on this host, and what 'scoutfs archive status' reports."
+              description: "This is normal while an agent stages the files. If it lasts, run 'scoutfs archive status -p MOUNT', and check that an archive agent runs on this host."
 
   - name: one store is verified in time, and another one is not
     interval: 10s
@@ -361,7 +377,7 @@ tests:
           - exp_labels: {severity: warning, fsid: "1", subject: contents}
             exp_annotations:
               summary: "Volume 1: the last scrub could not go on (contents)"
-              description: "See to the reason, and run 'scoutfs scrub' again: it goes on where it was."
+              description: "Remove the cause, and run 'scoutfs scrub' again: it goes on where it was."
 
   - name: what a daemon reports by itself, until it takes it back
     interval: 4s
@@ -395,7 +411,7 @@ tests:
           - exp_labels: {severity: critical, trouble: data_device, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: the data device has errors"
-              description: "Look at this device in the kernel log; attach or replace it. Programs get input/output errors, and what they have written stays in memory until the device works again."
+              description: "Check this device in the kernel log; attach or replace it. Programs get input/output errors, and what they have written stays in memory until the device works again."
       - alertname: ScoutfsDataDeviceFails
         eval_time: 1m40s
       - alertname: ScoutfsMetadataDeviceFails
@@ -406,7 +422,7 @@ tests:
           - exp_labels: {severity: critical, trouble: metadata_device, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: the metadata device has errors"
-              description: "Look at this device in the kernel log; attach or replace it."
+              description: "Check this device in the kernel log; attach or replace it."
       - alertname: ScoutfsMetadataDeviceFails
         eval_time: 1m40s
       - alertname: ScoutfsCommitsFail
@@ -417,7 +433,7 @@ tests:
           - exp_labels: {severity: critical, trouble: commit, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: changes are not written, and syncs wait"
-              description: "See to what the message names; the mount tries again every two seconds, and nothing is lost while it lives."
+              description: "Remove the cause that the message names; the mount tries again every two seconds, and nothing is lost while it lives."
       - alertname: ScoutfsCommitsFail
         eval_time: 1m40s
       - alertname: ScoutfsLeaderCommitsFail
@@ -428,7 +444,7 @@ tests:
           - exp_labels: {severity: critical, trouble: leader_commit, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: this mount leads and cannot write metadata, so all mounts wait"
-              description: "See to the metadata device; if only this host has the trouble, another one takes over."
+              description: "Repair the metadata device; if only this host has the trouble, another one takes over."
       - alertname: ScoutfsLeaderCommitsFail
         eval_time: 1m40s
       - alertname: ScoutfsFencingFails
@@ -450,7 +466,7 @@ tests:
           - exp_labels: {severity: warning, trouble: input_output_error, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: programs got input/output errors in the last ten minutes"
-              description: "See to what the message names; 'scoutfs ino-path INODE -p DIR' shows the file, and the mount's log has earlier errors."
+              description: "Remove the cause that the message names; 'scoutfs ino-path INODE -p DIR' shows the file, and the mount's log has earlier errors."
       - alertname: ScoutfsInputOutputErrors
         eval_time: 1m40s
       - alertname: ScoutfsLostChanges
@@ -461,7 +477,7 @@ tests:
           - exp_labels: {severity: critical, trouble: lost_changes, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: changes are lost, and their program was not told"
-              description: "Compare the file with a copy or write it anew ('scoutfs ino-path INODE -p DIR' shows its name); keep the log. This is shown until the volume is mounted again."
+              description: "Compare the file with a copy or write it again ('scoutfs ino-path INODE -p DIR' shows its name); keep the log. This is shown until the volume is mounted again."
       - alertname: ScoutfsLostChanges
         eval_time: 1m40s
       - alertname: ScoutfsDaemonRestarted
@@ -520,7 +536,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: the agent cannot use this archive store"
-              description: "Enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the agent tries again every ten seconds."
+              description: "Mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT' if it is full. The agent tries again by itself, and the warning ends about a minute after the repair."
       - alertname: ScoutfsArchiveStoreFails
         eval_time: 1m40s
       - alertname: ScoutfsArchiveStoreExposed
@@ -540,7 +556,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: files cannot be archived"
-              description: "See to the reason; the agent tries them again."
+              description: "Remove the cause; the agent tries them again."
       - alertname: ScoutfsArchiveFilesFail
         eval_time: 1m40s
       - alertname: ScoutfsStagingFails
@@ -550,8 +566,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, store: /tape}
             exp_annotations:
-              summary: "/tape: programs wait for contents that cannot be brought back"
-              description: "See to the reason; the agent tries again every five seconds."
+              summary: "/tape: programs wait for contents that cannot be staged"
+              description: "Remove the cause; the agent tries again every five seconds."
       - alertname: ScoutfsStagingFails
         eval_time: 1m40s
       - alertname: ScoutfsArchiveLacksContents
@@ -571,7 +587,7 @@ tests:
           - exp_labels: {severity: critical, store: /tape}
             exp_annotations:
               summary: "/tape: copies in the archive are damaged"
-              description: "Run 'scoutfs archive verify --all --repair'."
+              description: "Run 'scoutfs archive verify -p MOUNT --all --repair'."
       - alertname: ScoutfsArchiveCopiesDamaged
         eval_time: 1m40s
       - alertname: ScoutfsReleasesRefused
@@ -677,11 +693,11 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: tape had errors in the last hour"
-              description: "See the agent's log."
+              description: "'scoutfs tape status --store STORE' counts them for each drive and cartridge, and the agent's log has the causes."
           - exp_labels: {severity: warning, store: /b}
             exp_annotations:
               summary: "/b: tape had errors in the last hour"
-              description: "See the agent's log."
+              description: "'scoutfs tape status --store STORE' counts them for each drive and cartridge, and the agent's log has the causes."
       - alertname: ScoutfsCartridgeSuspect
         eval_time: 3m
       - alertname: ScoutfsCartridgeSuspect
@@ -690,7 +706,7 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is suspect"
-              description: "Run 'scoutfs tape verify -p MOUNT BARCODE'; if it stays suspect, run 'scoutfs tape repack' on it."
+              description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run the same command with 'repack --retire' in place of 'verify'."
       - alertname: ScoutfsCartridgeLost
         eval_time: 3m
       - alertname: ScoutfsCartridgeLost
@@ -699,7 +715,7 @@ tests:
           - exp_labels: {severity: critical, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is lost"
-              description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
+              description: "Run 'scoutfs tape repack --store STORE BARCODE'."
       - alertname: ScoutfsCartridgesLow
         eval_time: 3m
       - alertname: ScoutfsCartridgesLow
@@ -708,7 +724,7 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: no empty cartridge is left"
-              description: "Run 'scoutfs tape label'."
+              description: "Put a blank cartridge into the library if it has none, and run 'scoutfs tape label --store STORE --blank 1'."
 
   - name: one contradiction is enough
     interval: 15s

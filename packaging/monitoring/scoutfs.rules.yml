@@ -36,7 +36,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: the data device has errors"
-          description: "Look at this device in the kernel log; attach or replace it. Programs get input/output errors, and what they have written stays in memory until the device works again."
+          description: "Check this device in the kernel log; attach or replace it. Programs get input/output errors, and what they have written stays in memory until the device works again."
 
       - alert: ScoutfsMetadataDeviceFails
         expr: scoutfs_mount_trouble{trouble="metadata_device"} == 1
@@ -44,7 +44,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: the metadata device has errors"
-          description: "Look at this device in the kernel log; attach or replace it."
+          description: "Check this device in the kernel log; attach or replace it."
 
       - alert: ScoutfsCommitsFail
         expr: scoutfs_mount_trouble{trouble="commit"} == 1
@@ -53,7 +53,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: changes are not written, and syncs wait"
-          description: "See to what the message names; the mount tries again every two seconds, and nothing is lost while it lives."
+          description: "Remove the cause that the message names; the mount tries again every two seconds, and nothing is lost while it lives."
 
       - alert: ScoutfsLeaderCommitsFail
         expr: scoutfs_mount_trouble{trouble="leader_commit"} == 1
@@ -62,7 +62,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: this mount leads and cannot write metadata, so all mounts wait"
-          description: "See to the metadata device; if only this host has the trouble, another one takes over."
+          description: "Repair the metadata device; if only this host has the trouble, another one takes over."
 
       - alert: ScoutfsFencingFails
         expr: scoutfs_mount_trouble{trouble="fencing"} == 1
@@ -78,7 +78,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs got input/output errors in the last ten minutes"
-          description: "See to what the message names; 'scoutfs ino-path INODE -p DIR' shows the file, and the mount's log has earlier errors."
+          description: "Remove the cause that the message names; 'scoutfs ino-path INODE -p DIR' shows the file, and the mount's log has earlier errors."
 
       - alert: ScoutfsDaemonRestarted
         expr: scoutfs_mount_trouble{trouble="restarted"} == 1
@@ -94,7 +94,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: changes are lost, and their program was not told"
-          description: "Compare the file with a copy or write it anew ('scoutfs ino-path INODE -p DIR' shows its name); keep the log. This is shown until the volume is mounted again."
+          description: "Compare the file with a copy or write it again ('scoutfs ino-path INODE -p DIR' shows its name); keep the log. This is shown until the volume is mounted again."
 
       - alert: ScoutfsMountForcedDown
         expr: scoutfs_mount_trouble{trouble="forced_down"} == 1
@@ -156,7 +156,7 @@ groups:
           severity: warning
         annotations:
           summary: "Volume {{ $labels.fsid }}: not all quorum slots are mounted: a host has died or has unmounted (only {{ $value }})"
-          description: "'scoutfs quorum status' shows the slots. Look at the missing host and mount the volume there again: with half of them missing everything waits."
+          description: "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with half of them missing everything waits."
 
       - alert: ScoutfsHostNotHeard
         expr: scoutfs_stall_seconds{kind="contact"}
@@ -223,7 +223,7 @@ groups:
           severity: critical
         annotations:
           summary: "Volume {{ $labels.fsid }}: dead mounts are not fenced yet: all others wait until that is done"
-          description: "Look at the fence agent of the leader's host: journalctl -u scoutfs-fenced."
+          description: "Check the fence agent of the leader's host: journalctl -u scoutfs-fenced."
 
       # Only while something is committed: on an idle volume finished logs may lie there for ever.
       - alert: ScoutfsLogMergeBehind
@@ -257,6 +257,14 @@ groups:
           summary: "{{ $labels.store }}: no agent archives into this store"
           description: "Start it: systemctl restart 'scoutfs-archive@*'; its log says why it has ended."
 
+      - alert: ScoutfsArchiveStoreFilling
+        expr: max by (fsid, store) (scoutfs_archive_lacks_released_files) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: released files have no copy in this store yet"
+          description: "Wait: the agent copies them from the other stores. Keep those stores until this warning has ended."
       - alert: ScoutfsArchiveStoreDown
         expr: scoutfs_archive_store_up == 0 unless on (store) scoutfs_archive_trouble{trouble="unadopted"} == 1
         for: 10m
@@ -264,7 +272,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }} on {{ $labels.instance }}: the archive store cannot be reached"
-          description: "Mount the store, or start its server; 'scoutfs archive status' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
+          description: "Mount the store, or start its server; 'scoutfs archive status -p MOUNT' shows the cause. If it is destroyed, see 'scoutfs archive store lose'."
 
       # Every host that looks at the store says the same.
       - alert: ScoutfsArchiveStoreFails
@@ -274,7 +282,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: the agent cannot use this archive store"
-          description: "Enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the agent tries again every ten seconds."
+          description: "Mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT' if it is full. The agent tries again by itself, and the warning ends about a minute after the repair."
 
       - alert: ScoutfsArchiveStoreUnadopted
         expr: max by (store) (scoutfs_archive_trouble{trouble="unadopted"}) == 1
@@ -282,7 +290,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: the store has missed a restore, and gets no copies"
-          description: "Run 'scoutfs archive adopt', and restart the agents."
+          description: "Run 'scoutfs archive adopt -p MOUNT', and restart the agents."
 
       - alert: ScoutfsArchiveStoreExposed
         expr: max by (store) (scoutfs_archive_trouble{trouble="exposed"}) == 1
@@ -309,7 +317,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: files cannot be archived"
-          description: "See to the reason; the agent tries them again."
+          description: "Remove the cause; the agent tries them again."
 
       - alert: ScoutfsStagingFails
         expr: max by (store) (scoutfs_archive_trouble{trouble="staging"}) == 1
@@ -317,8 +325,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.store }}: programs wait for contents that cannot be brought back"
-          description: "See to the reason; the agent tries again every five seconds."
+          summary: "{{ $labels.store }}: programs wait for contents that cannot be staged"
+          description: "Remove the cause; the agent tries again every five seconds."
 
       - alert: ScoutfsArchiveLacksContents
         expr: max by (store) (scoutfs_archive_trouble{trouble="lost"}) == 1
@@ -336,7 +344,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: copies in the archive are damaged"
-          description: "Run 'scoutfs archive verify --all --repair'."
+          description: "Run 'scoutfs archive verify -p MOUNT --all --repair'."
 
       - alert: ScoutfsReleasesRefused
         expr: max by (store) (scoutfs_archive_trouble{trouble="releasing"}) == 1
@@ -362,7 +370,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: a cartridge is lost"
-          description: "Run 'scoutfs tape repack -p MOUNT BARCODE'."
+          description: "Run 'scoutfs tape repack --store STORE BARCODE'."
 
       - alert: ScoutfsTapeUnserved
         expr: max by (store) (scoutfs_tape_agent_up) == 0 and on (store) max by (store) (scoutfs_archive_agent_up) == 1
@@ -404,7 +412,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: tape had errors in the last hour"
-          description: "See the agent's log."
+          description: "'scoutfs tape status --store STORE' counts them for each drive and cartridge, and the agent's log has the causes."
 
       - alert: ScoutfsCartridgeSuspect
         expr: max by (store) (scoutfs_tape_cartridges_suspect) > 0
@@ -412,7 +420,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: a cartridge is suspect"
-          description: "Run 'scoutfs tape verify -p MOUNT BARCODE'; if it stays suspect, run 'scoutfs tape repack' on it."
+          description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run the same command with 'repack --retire' in place of 'verify'."
 
       - alert: ScoutfsCartridgesLow
         expr: max by (store) (scoutfs_tape_cartridges_free) == 0
@@ -421,7 +429,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: no empty cartridge is left"
-          description: "Run 'scoutfs tape label'."
+          description: "Put a blank cartridge into the library if it has none, and run 'scoutfs tape label --store STORE --blank 1'."
 
       # The difference is the number of waits that have ended. Others may begin meanwhile.
       - alert: ScoutfsOfflineWaits
@@ -431,7 +439,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: operations wait for contents from the archive ({{ $value }})"
-          description: "Check that an archive agent runs on this host, and what 'scoutfs archive status' reports."
+          description: "This is normal while an agent stages the files. If it lasts, run 'scoutfs archive status -p MOUNT', and check that an archive agent runs on this host."
 
       # Some are harmless: a sync of much data takes long.
       - alert: ScoutfsSlowRequests
@@ -457,7 +465,7 @@ groups:
           severity: warning
         annotations:
           summary: "Volume {{ $labels.fsid }}: the last scrub could not go on ({{ $labels.subject }})"
-          description: "See to the reason, and run 'scoutfs scrub' again: it goes on where it was."
+          description: "Remove the cause, and run 'scoutfs scrub' again: it goes on where it was."
 
       - alert: ScoutfsCorruption
         expr: scoutfs_corruptions_total > 0

@@ -34,4 +34,9 @@ public final class ShownText {
         });
         return shown.toString();
     }
+
+    /** Returns text as one argument of a command that a message advises: in quotes, if a shell would interpret it. */
+    public static String asArgument(String text) {
+        return text.matches("[\\p{L}\\p{N}_./:@%+=,-]+") ? text : "'" + text.replace("'", "'\"'\"'") + "'";
+    }
 }

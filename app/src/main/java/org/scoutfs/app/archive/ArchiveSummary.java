@@ -98,7 +98,7 @@ record ArchiveSummary(
             lines.add("");
             lines.add(labelled(
                     problem.urgent() ? "URGENT" : "warning", ShownText.of(problem.where() + ": " + problem.what())));
-            lines.add(labelled("", problem.advice()));
+            lines.add(labelled("", ShownText.of(problem.advice())));
         }
         return String.join("\n", lines) + "\n";
     }

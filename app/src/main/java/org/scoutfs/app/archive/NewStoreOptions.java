@@ -10,6 +10,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -115,8 +116,11 @@ final class NewStoreOptions {
             if (!exposure.isEmpty()) {
                 log.problem(ArchiveTrouble.exposed(exposure));
             }
-            log.plain("%s is the archive store of the volume with fsid %016x"
-                    .formatted(Storages.displayName(place), volume.fsid()));
+            log.plain("%s is %s archive store of the volume with fsid %016x"
+                    .formatted(
+                            Storages.displayName(place),
+                            ArchiveSettings.read(volume).stores().isEmpty() ? "the" : "a further",
+                            volume.fsid()));
             if (settings != null) {
                 log.plain("it " + Attachment.text(settings) + "; give it cartridges with 'scoutfs tape label'");
             }

@@ -373,6 +373,10 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                         : "the new volume is open: like the former one at that time, it does not authenticate hosts;"
                                 + " 'scoutfs secure on' changes that");
         log.plain(summary(made.result));
+        boolean whole = made.result.empty() + made.result.damaged() + made.result.absent() == 0;
+        if (whole && made.result.earlier() + made.result.leftOut() == 0) {
+            log.plain("nothing is missing: every file of this state has its contents in a store");
+        }
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);
             if (!opened.missing().isEmpty()) {
@@ -384,9 +388,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         made.ruleRemarks.forEach(this::remark);
         remarkOnGivenUp(opened);
         log.plain("mount it, and run 'scoutfs archive run' there: contents come when they are read");
-        return made.unstaged || made.result.empty() + made.result.damaged() + made.result.absent() > 0
-                ? EarlierFilesCommand.KEPT
-                : 0;
+        return made.unstaged || !whole ? EarlierFilesCommand.KEPT : 0;
     }
 
     /**

@@ -134,7 +134,9 @@ public final class StatusCommand extends ListingCommand {
             throws FsException, IOException {
         List<ArchiveSummary.Store> rows = new ArrayList<>();
         List<String> notes = new ArrayList<>();
-        List<Problem> problems = Problem.of(List.of(), figures.stores(), nowSeconds);
+        List<Problem> problems = Problem.of(List.of(), figures.stores(), nowSeconds).stream()
+                .map(problem -> problem.forMount(target.mountPath()))
+                .toList();
         for (ArchiveStore store : stores.all()) {
             if (TapeStores.isTapeStore(store)) {
                 problems = TapeProblems.withPresentLosses(problems, store);

@@ -65,7 +65,8 @@ final class ColdFiles {
                 reported = files;
                 progress.accept("waiting for " + Counted.of(files, "file") + " in "
                         + Counted.of(byObject.size(), "object")
-                        + " of cold storage; the restores are ordered, and go on if this command is ended");
+                        + " of cold storage or tape; the contents are ordered, and the order stays if this"
+                        + " command is ended");
             }
             sleep(pause);
             Map<String, List<Retry>> waiting = byObject;

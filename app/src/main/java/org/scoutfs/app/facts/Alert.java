@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.scoutfs.libc.ShownText;
 
 /**
  * The alerts that Prometheus gives, and the words for them: {@code scoutfs status} has them from here, and so have the
@@ -51,7 +52,7 @@ public enum Alert {
     FENCING_UNANSWERED(
             Severity.CRITICAL,
             "{dead mounts are} not fenced yet: all others wait until that is done",
-            "look at the fence agent {of the leader's host}: journalctl -u scoutfs-fenced",
+            "check the fence agent {of the leader's host}: journalctl -u scoutfs-fenced",
             "The others wait for what the dead mount had locked."),
     FENCING_FAILS(
             Severity.CRITICAL,
@@ -62,26 +63,26 @@ public enum Alert {
     DATA_DEVICE_FAILS(
             Severity.CRITICAL,
             "the data device has errors",
-            "look at this device in the kernel log; attach or replace it. Programs get input/output errors, and what"
+            "check this device in the kernel log; attach or replace it. Programs get input/output errors, and what"
                     + " they have written stays in memory until the device works again",
             "'scoutfs status' names the device and the error. The mount reads the places that failed again and again:"
                     + " the alert ends when all of them can be read and writes succeed."),
     METADATA_DEVICE_FAILS(
             Severity.CRITICAL,
             "the metadata device has errors",
-            "look at this device in the kernel log; attach or replace it",
+            "check this device in the kernel log; attach or replace it",
             "If the errors last and the other hosts reach the device, they fence this one. The alert ends as the one"
                     + " before."),
     COMMITS_FAIL(
             Severity.CRITICAL,
             "changes are not written, and syncs wait",
-            "see to what the message names; the mount tries again every two seconds, and nothing is lost while it"
-                    + " lives",
+            "remove the cause that the message names; the mount tries again every two seconds, and nothing is lost"
+                    + " while it lives",
             "'scoutfs status' has the message. Most often a device is in the way."),
     LEADER_COMMITS_FAIL(
             Severity.CRITICAL,
             "this mount leads and cannot write metadata, so all mounts wait",
-            "see to the metadata device; if only this host has the trouble, another one takes over",
+            "repair the metadata device; if only this host has the trouble, another one takes over",
             ""),
     MOUNT_FORCED_DOWN(
             Severity.CRITICAL,
@@ -91,7 +92,7 @@ public enum Alert {
     LOST_CHANGES(
             Severity.CRITICAL,
             "changes are lost, and their program was not told",
-            "compare the file with a copy or write it anew ('scoutfs ino-path INODE -p DIR' shows its name); keep the"
+            "compare the file with a copy or write it again ('scoutfs ino-path INODE -p DIR' shows its name); keep the"
                     + " log. This is shown until the volume is mounted again",
             "Most often these are stores through a mapping while a device failed. 'scoutfs status' names the inode."),
     FILE_LOCKS_CONFLICT(
@@ -117,8 +118,8 @@ public enum Alert {
                     + " 'space-wait'."),
     STAGING_FAILS(
             Severity.CRITICAL,
-            "programs wait for contents that cannot be brought back",
-            "see to the reason; the agent tries again every five seconds",
+            "programs wait for contents that cannot be staged",
+            "remove the cause; the agent tries again every five seconds",
             "The store does not answer, the data device is full, or the agent lacks a permission. 'scoutfs status'"
                     + " has the reason."),
     ARCHIVE_LACKS_CONTENTS(
@@ -130,7 +131,7 @@ public enum Alert {
     ARCHIVE_COPIES_DAMAGED(
             Severity.CRITICAL,
             "copies in the archive are damaged",
-            "run 'scoutfs archive verify --all --repair'",
+            "run 'scoutfs archive verify -p MOUNT --all --repair'",
             "'scoutfs archive status' names the files."),
     CARTRIDGE_WANTED(
             Severity.CRITICAL,
@@ -141,7 +142,7 @@ public enum Alert {
     CARTRIDGE_LOST(
             Severity.CRITICAL,
             "a cartridge is {lost}",
-            "{run 'scoutfs tape repack -p MOUNT BARCODE'}",
+            "{run 'scoutfs tape repack --store STORE BARCODE'}",
             "Its files lack a copy until a repack has recreated them all. One that a rebuild has not seen counts too."),
     RELEASES_REFUSED(
             Severity.WARNING,
@@ -161,7 +162,7 @@ public enum Alert {
             "keep the log, unmount everywhere, and run 'scoutfs check META DATA'",
             "A mount has found metadata that contradicts itself, or the leader damage that lets the volume only be"
                 + " read. Programs that need it get errors. After the check, 'scoutfs repair META DATA' shows what can"
-                + " be mended. The alert ends when the volume is mounted again."),
+                + " be repaired. The alert ends when the volume is mounted again."),
 
     METADATA_LOW(
             Severity.WARNING,
@@ -176,7 +177,7 @@ public enum Alert {
     MEMBER_MISSING(
             Severity.WARNING,
             "{not all} quorum slots are mounted: a host has died or has unmounted",
-            "'scoutfs quorum status' shows the slots. Look at the missing host and mount the volume there again: with"
+            "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with"
                     + " half of them missing everything waits",
             "If the missing host led, another one leads since."),
     HOST_NOT_HEARD(
@@ -206,8 +207,8 @@ public enum Alert {
     INPUT_OUTPUT_ERRORS(
             Severity.WARNING,
             "programs got input/output errors in the last ten minutes{}",
-            "see to what the message names; 'scoutfs ino-path INODE -p DIR' shows the file, and the mount's log has"
-                    + " earlier errors",
+            "remove the cause that the message names; 'scoutfs ino-path INODE -p DIR' shows the file, and the mount's"
+                    + " log has earlier errors",
             "'scoutfs status' has the last message."),
     SLOW_REQUESTS(
             Severity.WARNING,
@@ -223,13 +224,14 @@ public enum Alert {
     SCRUB_FAILS(
             Severity.WARNING,
             "the last scrub{} could not go on",
-            "see to the reason, and run 'scoutfs scrub' again: it goes on where it was",
+            "remove the cause, and run 'scoutfs scrub' again: it goes on where it was",
             "'scoutfs status' on the host that scrubs has the reason. The alert ends with the next scrub that gets to"
                     + " its end."),
     OFFLINE_WAITS(
             Severity.WARNING,
             "{operations wait} for contents from the archive",
-            "check that an archive agent runs on this host, and what 'scoutfs archive status' reports",
+            "this is normal while an agent stages the files. If it lasts, run 'scoutfs archive status -p MOUNT', and"
+                    + " check that an archive agent runs on this host",
             "The alert comes when no program got any contents for half an hour."),
     ARCHIVE_STOPPED(
             Severity.WARNING,
@@ -242,22 +244,28 @@ public enum Alert {
             "{changed files are} not in the store, the first for {more than 6} hours",
             "'scoutfs archive status' and the agent's log say which files it cannot read, or whether it is too slow",
             "If no agent runs, start one."),
+    ARCHIVE_STORE_FILLING(
+            Severity.WARNING,
+            "released files have no copy in this store yet",
+            "wait: the agent copies them from the other stores. Keep those stores until this warning has ended",
+            "This is normal while a new store is filled. If more than 200 files are left, a sample of them decides."
+                    + " The alert needs format version 2."),
     ARCHIVE_STORE_DOWN(
             Severity.WARNING,
             "the archive store cannot be reached",
-            "mount the store, or start its server; 'scoutfs archive status' shows the cause. If it is destroyed, see"
-                    + " 'scoutfs archive store lose'",
+            "mount the store, or start its server; 'scoutfs archive status -p MOUNT' shows the cause. If it is"
+                    + " destroyed, see 'scoutfs archive store lose'",
             "The store or its volume is not mounted on this host, or does not answer."),
     ARCHIVE_STORE_FAILS(
             Severity.WARNING,
             "the agent cannot use this archive store",
-            "enlarge the store or run 'scoutfs archive prune' if it is full, else see why it cannot be written; the"
-                    + " agent tries again every ten seconds",
+            "mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT' if it is full."
+                    + " The agent tries again by itself, and the warning ends about a minute after the repair",
             "'scoutfs status' has the reason."),
     ARCHIVE_STORE_UNADOPTED(
             Severity.WARNING,
             "the store has missed a restore, and gets no copies",
-            "run 'scoutfs archive adopt', and restart the agents",
+            "run 'scoutfs archive adopt -p MOUNT', and restart the agents",
             "Files that need a copy in this store are not released."),
     ARCHIVE_STORE_EXPOSED(
             Severity.WARNING,
@@ -267,7 +275,7 @@ public enum Alert {
     ARCHIVE_FILES_FAIL(
             Severity.WARNING,
             "files cannot be archived",
-            "see to the reason; the agent tries them again",
+            "remove the cause; the agent tries them again",
             "These files exist only once; the others are archived. 'scoutfs status' names one with its"
                     + " reason, the agent's log all of them."),
     ARCHIVE_UNVERIFIED(
@@ -297,17 +305,20 @@ public enum Alert {
     TAPE_ERRORS(
             Severity.WARNING,
             "tape had errors in the last hour",
-            "see the agent's log",
-            "'scoutfs tape status --store STORE' counts them for each drive and cartridge."),
+            "'scoutfs tape status --store STORE' counts them for each drive and cartridge, and the agent's log has the"
+                    + " causes",
+            ""),
     CARTRIDGE_SUSPECT(
             Severity.WARNING,
             "a cartridge is suspect",
-            "run 'scoutfs tape verify -p MOUNT BARCODE'; if it stays suspect, run 'scoutfs tape repack' on it",
+            "run 'scoutfs tape verify --store STORE {BARCODE}'. If that finds damage, or has found it before, run the"
+                    + " same command with 'repack --retire' in place of 'verify'",
             "A read has failed, or its record is damaged. No file is released by a copy on it."),
     CARTRIDGES_LOW(
             Severity.WARNING,
             "no empty cartridge is left",
-            "run 'scoutfs tape label'",
+            "put a blank cartridge into the library if it has none, and run 'scoutfs tape label --store STORE --blank"
+                    + " 1'",
             "With a robot, only those in the library count."),
     METRICS_MISSING(
             Severity.WARNING,
@@ -367,7 +378,10 @@ public enum Alert {
             text = VALUE.matcher(text).replaceFirst(Matcher.quoteReplacement(value.toString()));
         }
         String[] parts = VALUE.matcher(text).replaceAll("$1").split("\n");
+        String commands = where.isEmpty()
+                ? parts[1]
+                : parts[1].replace("--store STORE", "--store " + ShownText.asArgument(where));
         String what = reason.isEmpty() ? parts[0] : parts[0] + ": " + reason;
-        return new Problem(alertName(), severity == Severity.CRITICAL, where, what, parts[1]);
+        return new Problem(alertName(), severity == Severity.CRITICAL, where, what, commands);
     }
 }

@@ -23,6 +23,9 @@ import org.scoutfs.format.SpaceOffer;
  * @param stores those of the volume
  */
 public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
+    /** The time over which an agent measures its rates. */
+    private static final long RATE_SECONDS = 60;
+
     /** Returns those of each volume that has one of these stores, and has answered. */
     public static List<ArchiveFigures> of(List<StoreFacts> stores) {
         Map<Long, ArchiveFigures> volumes = new TreeMap<>();
@@ -85,7 +88,9 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
     /** Returns the highest rates of all stores: each gets the same files, and the same reports of staging. */
     public Rates rates() {
         return progress()
-                .map(ArchiveProgress::rates)
+                .map(store -> store.agent() == ArchiveProgress.Agent.MISSING
+                        ? new Rates(0, store.rates().staging())
+                        : store.rates())
                 .reduce(
                         Rates.NONE,
                         (a, b) ->
@@ -99,12 +104,20 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
             ArchiveBacklog backlog = store.backlog();
             ArchiveProgress progress = store.progress();
             long rate = progress == null ? 0 : progress.rates().archiving();
-            if (backlog == null || (backlog.bytes() == 0 ? backlog.more() : rate == 0)) {
+            if (backlog == null || (backlog.bytes() == 0 ? backlog.more() : !isEstimable(backlog, rate))) {
                 return null;
             }
             longest = Math.max(longest, Math.ceilDiv(backlog.bytes(), Math.max(1, rate)));
         }
         return longest;
+    }
+
+    /**
+     * Whether a store has got a tenth of an average file of its backlog in the last minute. A copy counts only when it
+     * is complete, so a lower rate says nothing about the copies in flight.
+     */
+    private static boolean isEstimable(ArchiveBacklog backlog, long rate) {
+        return rate > 0 && rate * RATE_SECONDS >= backlog.bytes() / Math.max(1, backlog.files()) / 10;
     }
 
     /** Whether an agent runs that makes room on demand, and has met no obstacle. */

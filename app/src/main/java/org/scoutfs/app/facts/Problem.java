@@ -15,6 +15,7 @@ import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.error.Counted;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Something that somebody should do something about.
@@ -73,6 +74,11 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         return new Problem(alert, nowUrgent, where, what, other, publicWhat);
     }
 
+    /** Returns the problem with a mount point in the commands of its advice, so that they can be run as printed. */
+    public Problem forMount(String mountPoint) {
+        return withAdvice(urgent, advice.replace("-p MOUNT", "-p " + ShownText.asArgument(mountPoint)));
+    }
+
     /**
      * Of all mounts and volumes of this host, the urgent ones first. What shows only over time is not among them: a log
      * merge that stands still.
@@ -116,7 +122,11 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 found.add(Alert.NO_ROOM.problem("volume " + archive.fsid(), "").withPrivateReason(archive.obstacle()));
             }
         }
-        stores.forEach(store -> ofStore(store, nowSeconds, found));
+        for (StoreFacts store : stores) {
+            StoreFacts.Owner owner = store.owner();
+            ofStore(store, nowSeconds)
+                    .forEach(problem -> found.add(owner == null ? problem : problem.forMount(owner.mountPoint())));
+        }
         scrubs.forEach(scrub -> ofScrub(scrub, found));
         if (found.isEmpty()) {
             // Any other problem may be the reason for this one.
@@ -171,7 +181,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         long offline = mount.figure("data_waiting");
         if (offline > 0) {
             String waits = Counted.of(offline, "operation waits", "operations wait");
-            found.add(Alert.OFFLINE_WAITS.problem(where, "", waits));
+            found.add(Alert.OFFLINE_WAITS.problem(where, "", waits).forMount(where));
         }
         new TreeMap<>(mount.figures()).forEach((name, count) -> {
             if (name.startsWith("corrupt_") && count > 0) {
@@ -238,7 +248,8 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         }
     }
 
-    private static void ofStore(StoreFacts store, long nowSeconds, List<Problem> found) {
+    private static List<Problem> ofStore(StoreFacts store, long nowSeconds) {
+        List<Problem> found = new ArrayList<>();
         String where = store.path();
         if (store.progress() == null) {
             Problem down = Alert.ARCHIVE_STORE_DOWN.problem(where, store.forbidden() ? "it is private" : "");
@@ -268,6 +279,10 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             String files = backlog.atLeast() + Counted.of(backlog.files(), "changed file is", "changed files are");
             found.add(Alert.ARCHIVE_BEHIND.problem(where, "", files, behind / 3600));
         }
+        if (backlog != null && backlog.lacksReleased()) {
+            found.add(Alert.ARCHIVE_STORE_FILLING.problem(where, ""));
+        }
+        return found;
     }
 
     /** What the agents of a store tell of. */

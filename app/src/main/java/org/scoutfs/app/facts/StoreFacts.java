@@ -20,17 +20,31 @@ import org.scoutfs.error.Counted;
  * @param backlog null if the store or its volume cannot be looked at
  * @param forbidden whether this user has no permission for it
  * @param disk the data device of its volume; null if that volume cannot be looked at
+ * @param owner the volume that has named the store; null if the user has named it
  */
 public record StoreFacts(
         String path,
         @Nullable ArchiveProgress progress,
         @Nullable ArchiveBacklog backlog,
         boolean forbidden,
-        @Nullable DiskState disk)
+        @Nullable DiskState disk,
+        @Nullable Owner owner)
         implements Row {
+    /** The volume that has a store, and the name that it gives the store. Both are users' text. */
+    public record Owner(String mountPoint, String storeName) {}
+
     /** With these the store may lack something although no file waits. */
     private static final Set<ArchiveTrouble> INCOMPLETE =
             Set.of(ArchiveTrouble.STORE, ArchiveTrouble.ARCHIVING, ArchiveTrouble.LOST, ArchiveTrouble.DAMAGED);
+
+    public StoreFacts(
+            String path,
+            @Nullable ArchiveProgress progress,
+            @Nullable ArchiveBacklog backlog,
+            boolean forbidden,
+            @Nullable DiskState disk) {
+        this(path, progress, backlog, forbidden, disk, null);
+    }
 
     public StoreFacts(String path, @Nullable ArchiveProgress progress, @Nullable ArchiveBacklog backlog) {
         this(path, progress, backlog, false, null);
@@ -42,7 +56,14 @@ public record StoreFacts(
     }
 
     StoreFacts with(ArchiveTrouble trouble, String text) {
-        return progress == null ? this : new StoreFacts(path, progress.with(trouble, text), backlog, forbidden, disk);
+        return progress == null
+                ? this
+                : new StoreFacts(path, progress.with(trouble, text), backlog, forbidden, disk, owner);
+    }
+
+    /** Says which volume has the store, and under which name; empty if that is not known. */
+    public String ownerText() {
+        return owner == null ? "" : "this is the store '" + owner.storeName + "' of the volume on " + owner.mountPoint;
     }
 
     /** Who archives, in words. */
@@ -101,6 +122,9 @@ public record StoreFacts(
     public void fields(FieldSink to) {
         to.text("store", path);
         to.flag("archiving", !isStopped());
+        if (owner != null) {
+            to.text("name", owner.storeName);
+        }
         if (backlog != null) {
             to.text("fsid", "%016x".formatted(backlog.fsid()));
             to.unsigned("backlog_files", backlog.files());

@@ -25,7 +25,6 @@ import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.mounts.MountFacts;
@@ -75,22 +74,30 @@ public final class Stores {
      * A store to poll.
      *
      * @param shown its place without options
-     * @param mountPoint of the volume that has named it; null if the user has
+     * @param owner the volume that has named it; null if the user has
      */
-    record Target(String shown, String place, @Nullable String mountPoint) {
+    record Target(String shown, String place, StoreFacts.@Nullable Owner owner) {
         StorageOptions options() {
-            return mountPoint == null ? new S3Options() : new S3Options().forMount(mountPoint);
+            return owner == null ? new S3Options() : new S3Options().forMount(owner.mountPoint());
+        }
+
+        @Nullable
+        String mountPoint() {
+            return owner == null ? null : owner.mountPoint();
         }
     }
 
     /** Stores and time, which tests replace. */
     static class Source {
-        /** Returns the places of the active and retiring stores of a volume; none for a user who is not root. */
-        List<String> places(String mountPoint) throws FsException {
+        /** Returns the active and retiring stores of a volume; none for a user who is not root. */
+        List<Target> stores(String mountPoint) throws FsException {
             try (Volume volume = new MountedVolume(mountPoint)) {
                 return ArchiveSettings.read(volume).stores().stream()
                         .filter(store -> store.state().isUsable())
-                        .map(KnownStore::place)
+                        .map(store -> new Target(
+                                Storages.withoutOptions(store.place()),
+                                store.place(),
+                                new StoreFacts.Owner(mountPoint, store.name())))
                         .toList();
             }
         }
@@ -199,13 +206,14 @@ public final class Stores {
                     : answers.getOrDefault(path, Optional.empty()).orElse(null);
             String volume = progress != null && mountPoints.containsKey(progress.fsid())
                     ? mountPoints.get(progress.fsid())
-                    : target.mountPoint;
+                    : target.mountPoint();
             found.add(new StoreFacts(
                     path,
                     progress,
                     recent(backlogs, path),
                     forbidden.getOrDefault(path, false),
-                    volume == null ? null : recent(disks, volume)));
+                    volume == null ? null : recent(disks, volume),
+                    target.owner));
         }
         return found.stream().map(store -> withFormerOwners(store, found)).toList();
     }
@@ -227,12 +235,7 @@ public final class Stores {
                         .noneMatch(mount -> mount.fsid().equals(HexFormat.of().toHexDigits(fsid))));
         Map<String, Callable<Optional<ArchiveProgress>>> calls = new LinkedHashMap<>();
         mountPoints.forEach((fsid, mountPoint) -> calls.put("stores of " + fsid, () -> {
-            answer(() -> source.places(mountPoint))
-                    .ifPresent(places -> ofVolumes.put(
-                            fsid,
-                            places.stream()
-                                    .map(place -> new Target(Storages.withoutOptions(place), place, mountPoint))
-                                    .toList()));
+            answer(() -> source.stores(mountPoint)).ifPresent(stores -> ofVolumes.put(fsid, stores));
             // A volume refuses the question of a user who is not root.
             ofVolumes.putIfAbsent(fsid, List.of());
             return Optional.empty();

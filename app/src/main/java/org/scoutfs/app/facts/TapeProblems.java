@@ -3,17 +3,19 @@ package org.scoutfs.app.facts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
+import org.scoutfs.libc.ShownText;
 
 /** What is wrong with the drives and cartridges of a tape store. */
 public final class TapeProblems {
     /** In place of the advice for a store that is full: a tape store is not enlarged. */
-    static final String RETRIED = "see to the reason; the agent tries again by itself";
+    static final String RETRIED = "remove the cause; the agent tries again by itself";
 
     /** Before the advice for damaged copies: 'archive verify' cannot write to tape. */
     static final String REPACK = "run 'scoutfs tape repack' on their cartridges; for other damage, ";
@@ -38,7 +40,9 @@ public final class TapeProblems {
         library.failures().forEach(failure -> found.add(Alert.TAPE_DEVICE_FAILS.problem(where, failure)));
         if (!library.counts().suspect().isEmpty()) {
             found.add(Alert.CARTRIDGE_SUSPECT.problem(
-                    where, named(library.counts().suspect())));
+                    where,
+                    named(library.counts().suspect()),
+                    arguments(library.counts().suspect())));
         }
         if (library.counts().free() == 0) {
             found.add(Alert.CARTRIDGES_LOW.problem(where, ""));
@@ -75,14 +79,19 @@ public final class TapeProblems {
     private static List<Problem> losses(String where, List<String> lost, List<String> unseen) {
         List<Problem> found = new ArrayList<>();
         if (!lost.isEmpty()) {
-            found.add(Alert.CARTRIDGE_LOST.problem(where, named(lost), "lost, and not repacked yet"));
+            found.add(Alert.CARTRIDGE_LOST.problem(
+                    where,
+                    named(lost),
+                    "lost, and not repacked yet",
+                    "run 'scoutfs tape repack --store STORE " + arguments(lost) + "'"));
         }
         if (!unseen.isEmpty()) {
             found.add(Alert.CARTRIDGE_LOST.problem(
                     where,
                     named(unseen),
                     "not read since the store was rebuilt",
-                    "insert it and run 'scoutfs tape rebuild'; if it is gone, 'scoutfs tape lose' and 'repack'"));
+                    "insert it and run 'scoutfs tape rebuild --store STORE'; if it is gone, 'scoutfs tape"
+                            + " lose' and 'repack'"));
         }
         return found;
     }
@@ -109,6 +118,11 @@ public final class TapeProblems {
 
     private static String cartridges(List<String> barcodes) {
         return (barcodes.size() == 1 ? "the cartridge " : "the cartridges ") + named(barcodes);
+    }
+
+    /** Returns the first barcodes as the arguments of a command. */
+    private static String arguments(List<String> barcodes) {
+        return barcodes.stream().limit(MAX_NAMED).map(ShownText::asArgument).collect(Collectors.joining(" "));
     }
 
     private static String named(List<String> barcodes) {

@@ -132,6 +132,7 @@ final class Collector {
                     Labels.NONE.with("fsid", "%016x".formatted(backlog.fsid())).with("store", store.path());
             samples.add(Metric.ARCHIVE_FILES, both, backlog.files());
             samples.add(Metric.ARCHIVE_BYTES, both, backlog.bytes());
+            samples.add(Metric.ARCHIVE_LACKS_RELEASED, both, backlog.lacksReleased());
             if (backlog.oldestSeconds() != 0) {
                 samples.add(Metric.ARCHIVE_OLDEST, both, backlog.oldestSeconds());
             }

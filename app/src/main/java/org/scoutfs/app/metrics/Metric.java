@@ -114,7 +114,8 @@ public enum Metric {
     BACKLOG_TIME(
             Type.GAUGE,
             "data_backlog_seconds",
-            "Time until all stores have their backlog; missing while a store that has one gets nothing."),
+            "Time until all stores have their backlog; missing while a store that has one gets too little for an"
+                    + " estimate."),
     MAKES_ROOM(Type.GAUGE, "data_room_offered", "Whether an agent with watermarks runs, and has met no obstacle."),
     NO_ROOM(Type.GAUGE, "data_no_room", "Whether programs need space, and the archive cannot make room."),
     VOLUME_MOUNTS(Type.GAUGE, "volume_mounts", "Mounts of the volume on all hosts."),
@@ -151,6 +152,10 @@ public enum Metric {
             "archive_backlog_files",
             "Changed files that are not in the store yet. Counting ends at 100000."),
     ARCHIVE_BYTES(Type.GAUGE, "archive_backlog_bytes", "Size of the changed files that are not in the store yet."),
+    ARCHIVE_LACKS_RELEASED(
+            Type.GAUGE,
+            "archive_lacks_released_files",
+            "Whether released files have no copy in the store yet, as while a new store is filled."),
     ARCHIVE_OLDEST(
             Type.GAUGE,
             "archive_backlog_oldest_timestamp_seconds",

@@ -2,6 +2,7 @@ package org.scoutfs.app.status;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ScrubFacts;
@@ -21,8 +24,10 @@ import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.MountReader;
 import org.scoutfs.cli.system.HostName;
 import org.scoutfs.cli.system.TimedCalls;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
+import org.scoutfs.libc.NameText;
 
 /** Looks at the mounts of this host, their volumes and archives. All threads. */
 final class Observer {
@@ -50,16 +55,47 @@ final class Observer {
         return observe(mounts, stores.read(mounts), List.of());
     }
 
-    /** Also what only the daemons of other hosts know, if something waits. */
-    Overview observeCluster() throws InterruptedException {
-        List<MountFacts> mounts = host.read();
+    /**
+     * Also what only the daemons of other hosts know, if something waits.
+     *
+     * @param path selects the volume that is mounted there; null for all volumes
+     */
+    Overview observeCluster(@Nullable String path) throws FsException, InterruptedException {
+        List<MountFacts> all = host.read();
+        Predicate<MountFacts> selected = path == null ? _ -> true : sameVolume(all, path);
+        List<MountFacts> mounts = all.stream().filter(selected).toList();
         List<StoreFacts> archives = stores.read(mounts);
         boolean waits =
                 mounts.stream().anyMatch(mount -> mount.figure("fuse_requests_waiting") > 0 && !mount.isUnreadable())
                         || ArchiveFigures.of(archives).stream()
                                 .anyMatch(archive -> !archive.disk().waiting().isEmpty());
         MountReader cluster = new MountReader(run, List.of("activity", ClusterActivity.FILE), LEADER_TIMEOUT_MS);
-        return observe(mounts, archives, waits ? ClusterActivity.with(cluster.read()) : List.of());
+        return observe(
+                mounts,
+                archives,
+                waits
+                        ? ClusterActivity.with(cluster.read()).stream()
+                                .filter(selected)
+                                .toList()
+                        : List.of());
+    }
+
+    /**
+     * Selects the mounts of the volume that contains a path. It compares only names, because a request to the volume
+     * could hang. Mounts whose daemons do not answer are always selected, since they cannot say where they are.
+     */
+    private static Predicate<MountFacts> sameVolume(List<MountFacts> mounts, String path) throws FsException {
+        Path wanted = NameText.path(path).toAbsolutePath().normalize();
+        Optional<String> fsid = mounts.stream()
+                .filter(mount -> mount.isUp() && wanted.startsWith(NameText.path(mount.mountPoint())))
+                .max(Comparator.comparingInt(mount -> mount.mountPoint().length()))
+                .map(MountFacts::fsid);
+        if (fsid.isEmpty() && mounts.stream().allMatch(MountFacts::isUp)) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "no volume is mounted on '" + path + "'; without -p the command shows all mount points");
+        }
+        return mount -> !mount.isUp() || fsid.filter(mount.fsid()::equals).isPresent();
     }
 
     /**

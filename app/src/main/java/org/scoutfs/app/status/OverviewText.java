@@ -35,6 +35,9 @@ final class OverviewText {
             if (!cold.isEmpty()) {
                 line("  " + cold);
             }
+            if (store.owner() != null) {
+                line("  " + store.ownerText());
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package org.scoutfs.app.status;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.WatchCommand;
+import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,15 +43,23 @@ public final class StatusCommand extends WatchCommand {
             description = "Serve the page at http://ADDR:PORT/ to everybody who reaches it (default ADDR: 127.0.0.1).")
     private WebServer.@Nullable Address http;
 
+    @Option(
+            order = HelpLayout.FIRST,
+            names = {"-p", "--volume"},
+            paramLabel = "PATH",
+            description = "Show only the volume that is mounted here, and its stores.")
+    private @Nullable String volume;
+
     @Override
     public Integer call() throws FsException, InterruptedException {
         check(http == null || !json, "--json does not go with --http: the page has /status.json");
+        check(http == null || volume == null, "-p does not go with --http: the page shows all volumes");
         checkPlaces();
         if (http != null) {
             serve(http);
             return 0;
         }
-        Overview overview = new Observer(run, stores, 0).observeCluster();
+        Overview overview = new Observer(run, stores, 0).observeCluster(volume);
         out().print(json ? StatusSite.json(overview) : overview.text());
         return switch (overview.level()) {
             case FINE -> 0;

@@ -215,7 +215,10 @@ final class StatusPage {
                     sentence(store.agentText()),
                     sentence(store.backlogText(overview.seconds())));
             String cold = store.coldText(overview.seconds());
-            page.add("{}</p></section>", cold.isEmpty() ? "" : " " + sentence(cold));
+            page.add(
+                    "{}{}</p></section>",
+                    cold.isEmpty() ? "" : " " + sentence(cold),
+                    store.owner() == null ? "" : " " + sentence(store.ownerText()));
         }
     }
 

@@ -49,7 +49,20 @@ class AlertTest {
 
         assertThat(problem.alert()).isEqualTo("ScoutfsFencingUnanswered");
         assertThat(problem.what()).isEqualTo("2 dead mounts are not fenced yet: all others wait until that is done");
-        assertThat(problem.advice()).isEqualTo("look at the fence agent of this host: journalctl -u scoutfs-fenced");
+        assertThat(problem.advice()).isEqualTo("check the fence agent of this host: journalctl -u scoutfs-fenced");
         assertThat(Alert.FENCING_UNANSWERED.problem().advice()).contains("agent of the leader's host:");
+    }
+
+    @Test
+    void commandsInAdviceCanBeRunAsPrinted() {
+        assertThat(Alert.CARTRIDGES_LOW.problem("/srv/warm", "").advice())
+                .endsWith("'scoutfs tape label --store /srv/warm --blank 1'");
+        assertThat(Alert.CARTRIDGE_SUSPECT.problem("/srv/warm", "A1", "A1").advice())
+                .contains("'scoutfs tape verify --store /srv/warm A1'");
+        assertThat(Alert.ARCHIVE_COPIES_DAMAGED
+                        .problem("/s", "")
+                        .forMount("/mnt/it's $HOME")
+                        .advice())
+                .contains("verify -p '/mnt/it'\"'\"'s $HOME' --all");
     }
 }

@@ -57,4 +57,16 @@ class ArchiveFiguresTest {
                 .doesNotContainKeys("disk_only_bytes", "archived_bytes", "offline_bytes", "backlog_seconds");
         assertThat(of(store(MIB, MIB, false, 0)).backlogSeconds()).isNull();
     }
+
+    @Test
+    void aFewSmallCopiesGiveNoEstimateForLargeFiles() {
+        assertThat(of(store(600 * MIB, 0, false, 1)).flowText()).doesNotContain("backlog");
+    }
+
+    @Test
+    void nothingIsArchivedWithoutAnAgent() {
+        ArchiveProgress last =
+                new ArchiveProgress(1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, null, new Rates(MIB, MIB));
+        assertThat(of(new StoreFacts("store", last, null, false, DISK)).rates()).isEqualTo(new Rates(0, MIB));
+    }
 }

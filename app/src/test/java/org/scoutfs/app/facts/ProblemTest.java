@@ -235,7 +235,7 @@ class ProblemTest {
 
         assertThat(Problem.of(List.of(), List.of(store), 0))
                 .extracting(Problem::advice)
-                .containsExactly("run 'scoutfs archive adopt', and restart the agents");
+                .containsExactly("run 'scoutfs archive adopt -p MOUNT', and restart the agents");
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.scoutfs.app.facts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -36,5 +37,24 @@ class StoreFactsTest {
                 new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a"));
         assertThat(new StoreFacts("store", damaged, none).backlogText(160)).contains("not known to be whole");
         assertThat(new StoreFacts("store", null, none).backlogText(160)).contains("not known to be whole");
+    }
+
+    @Test
+    void aStoreThatLacksReleasedFilesIsAProblem() {
+        StoreFacts filling = new StoreFacts(
+                "/mnt/new",
+                new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
+                new ArchiveBacklog(1, 1, 10, 0, 100, false, true));
+        assertThat(Problem.of(List.of(), List.of(filling), 160))
+                .extracting(Problem::alert)
+                .containsExactly("ScoutfsArchiveStoreFilling");
+    }
+
+    @Test
+    void aStoreNamesItsVolumeAlsoInAdvice() {
+        StoreFacts away = new StoreFacts("/mnt/cold", null, null, false, null, new StoreFacts.Owner("/mnt/a", "cold"));
+        assertThat(away.ownerText()).isEqualTo("this is the store 'cold' of the volume on /mnt/a");
+        assertThat(Problem.of(List.of(), List.of(away), 160).getFirst().advice())
+                .contains("'scoutfs archive status -p /mnt/a'");
     }
 }

@@ -9,12 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.FormerOwners;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.MountFiles;
 import org.scoutfs.cli.mounts.Stall;
@@ -49,8 +51,11 @@ class StoresTest {
         }
 
         @Override
-        List<String> places(String mountPoint) {
-            return List.of("s3://tape/one?region=there", "no-such-directory");
+        List<Stores.Target> stores(String mountPoint) {
+            return Stream.of("s3://tape/one?region=there", "no-such-directory")
+                    .map(place -> new Stores.Target(
+                            Storages.withoutOptions(place), place, new StoreFacts.Owner(mountPoint, "one")))
+                    .toList();
         }
 
         @Override

@@ -146,7 +146,7 @@ class StatusCommandTest {
         assertThat(status().out())
                 .contains(
                         "URGENT   host2:/mnt/a: 1 dead mount is not fenced yet",
-                        "look at the fence agent of that host: journalctl -u scoutfs-fenced");
+                        "check the fence agent of that host: journalctl -u scoutfs-fenced");
     }
 
     @Test
@@ -174,5 +174,19 @@ class StatusCommandTest {
         new MountFolder(run)
                 .mount("f.012345.r.fedcba", "/a\nb\u001b[2J\u202ec", "10.0.0.1:42000", "", MountFolder.SOUND);
         assertThat(status().out()).contains("/a\\x0ab\\x1b[2J\\u{202e}c").doesNotContain("\u001b", "\u202e");
+    }
+
+    @Test
+    void showsOnlyTheVolumeThatIsNamed() throws Exception {
+        MountFolder mounts = new MountFolder(run);
+        mounts.mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
+        Path other = mounts.mount("f.999999.r.fedcba", "/mnt/a/b", "", "", MountFolder.SOUND);
+        Files.writeString(other.resolve("fsid"), "9999999999999999\n");
+
+        assertThat(status().exitCode()).isEqualTo(2);
+        assertThat(status("-p", "/mnt/a/bc/").out()).contains("All is well").doesNotContain("/mnt/a/b");
+        assertThat(status("-p", "/mnt/a/b").exitCode()).isEqualTo(2);
+        assertThat(status("-p", "/mnt/ab").exitCode()).isEqualTo(3);
+        assertThat(status("-p", "/mnt/ab").err()).contains("no volume is mounted on '/mnt/ab'");
     }
 }

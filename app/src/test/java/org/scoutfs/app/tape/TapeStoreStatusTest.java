@@ -160,7 +160,7 @@ public class TapeStoreStatusTest {
         assertThat(served(SOUND, 0, () -> InProcess.run("tape", "status", "-s", place.toString()))
                         .out())
                 .contains("URGENT   a cartridge is lost, and not repacked yet: A1\n"
-                        + "         run 'scoutfs tape repack -p MOUNT BARCODE'");
+                        + "         run 'scoutfs tape repack --store " + place + " A1'");
     }
 
     @Test

@@ -311,7 +311,8 @@ final class ReleaseWork {
                                 ? " to get down to " + policy.lowPercent() + " %"
                                 : "",
                         freed < excess
-                                ? "; the other files are not archived yet, pinned, kept by a rule, or within --keep"
+                                ? "; no other file may be released yet: a file stays until it is archived, for --keep"
+                                        + " after that, and while a pin or a rule holds it"
                                 : ""));
     }
 }

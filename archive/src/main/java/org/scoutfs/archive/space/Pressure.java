@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.format.SpaceDemand;
 import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.host.HostClock;
@@ -159,6 +160,17 @@ public final class Pressure {
     /** Returns the percentage of the data device up to which stage requests may fill it. */
     public int requestPercent() {
         return Math.clamp(highPercent, MIN_REQUEST_PERCENT, 100);
+    }
+
+    /**
+     * Returns how many bytes of the data device must stay free when a request stages this many. The high watermark does
+     * not apply to a file that could never fit below it.
+     */
+    public long leftFreeByRequest(Volume.Space space, long bytes) {
+        long belowHigh = (long) (space.totalBytes() / 100.0 * requestPercent());
+        return bytes > belowHigh
+                ? space.reserveBytes()
+                : Math.max(space.reserveBytes(), space.totalBytes() - belowHigh);
     }
 
     /** Notes that this agent's staging needs more room, so that the agent demands it. */

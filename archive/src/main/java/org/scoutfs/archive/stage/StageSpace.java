@@ -159,16 +159,13 @@ final class StageSpace {
 
     /**
      * Returns how many bytes of the data device must stay free when staging for a program, a read-ahead or a request.
-     * The high watermark does not apply to a requested file that could never fit below it.
      */
     private long leftFree(Volume.Space known, Claim claim, long bytes) {
-        long total = known.totalBytes();
-        long belowHigh = (long) (total / 100.0 * pressure.requestPercent());
         return switch (claim) {
-            case AWAITED -> pressure.writersWait() ? SpaceOffer.reserveBytes(total) / 4 : known.reserveBytes();
+            case AWAITED ->
+                pressure.writersWait() ? SpaceOffer.reserveBytes(known.totalBytes()) / 4 : known.reserveBytes();
             case AHEAD -> known.reserveBytes();
-            case REQUEST ->
-                bytes > belowHigh ? known.reserveBytes() : Math.max(known.reserveBytes(), total - belowHigh);
+            case REQUEST -> pressure.leftFreeByRequest(known, bytes);
         };
     }
 

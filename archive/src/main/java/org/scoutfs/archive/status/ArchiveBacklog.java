@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -53,13 +54,21 @@ import org.scoutfs.host.Host;
  * @param oldestSeconds the Unix time of the oldest change, or 0 if there is no file. It is a ctime, because a copied
  *     file may have an older modification time
  * @param more whether counting stopped before the last changed file
+ * @param lacksReleased whether some of the files are released, and have never had a copy in this store. Such files have
+ *     fewer copies than their rule asks for, as while a new store is filled
  */
-public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes, long oldestSeconds, boolean more) {
+public record ArchiveBacklog(
+        long fsid, long files, long bytes, long onlineBytes, long oldestSeconds, boolean more, boolean lacksReleased) {
     public static final long NOT_WANTED = -1;
 
     static final int MAX_SAMPLES = 200;
     static final int MAX_FILES = 100_000;
     private static final int BATCH = 1000;
+
+    /** Creates a backlog without released files. */
+    public ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes, long oldestSeconds, boolean more) {
+        this(fsid, files, bytes, onlineBytes, oldestSeconds, more, false);
+    }
 
     /** Creates a backlog whose files were all counted, and are all online. */
     public ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds) {
@@ -109,6 +118,20 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
         long stable = volume.stableSeq();
         StorePosition position = History.position(volume, store);
         List<Long> inos = listed(volume, position, dueByRule(volume, store));
+        ArchiveBacklog all = withUnlisted(volume, store, stable, position, inos);
+        return new ArchiveBacklog(
+                all.fsid,
+                all.files,
+                all.bytes,
+                all.onlineBytes,
+                all.oldestSeconds,
+                all.more,
+                lacksReleased(volume, store, List.copyOf(position.again())) || lacksReleased(volume, store, inos));
+    }
+
+    private static ArchiveBacklog withUnlisted(
+            Volume volume, ArchiveStore store, long stable, StorePosition position, List<Long> inos)
+            throws FsException, IOException {
         ArchiveBacklog listed = of(volume, position, inos);
         if (listed.files > MAX_SAMPLES || listed.more) {
             return listed;
@@ -130,6 +153,30 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
                 listed.onlineBytes + rest.onlineBytes,
                 listed.oldestSeconds,
                 rest.more);
+    }
+
+    /**
+     * Returns whether a sample of the files has a released one that should have a record for the store, and has none.
+     */
+    private static boolean lacksReleased(Volume volume, ArchiveStore store, List<Long> inos) throws FsException {
+        VolumeIndexes indexes = volume.indexes();
+        IndexMark excluded = Exclusion.mark(store.id(), false);
+        return indexes != null
+                && !inos.isEmpty()
+                && indexes.facts(sample(inos), false, (_, _) -> {}).stream()
+                        .anyMatch(file -> VolumeFile.State.of(file).offline() > 0
+                                && ArchiveRecord.of(file, store) == null
+                                && !file.marks(IndexMark.Kind.EXCLUDED).contains(excluded));
+    }
+
+    /**
+     * Returns at most {@link #MAX_SAMPLES} of the files. The first is always among them, because it has waited longest.
+     */
+    private static List<Long> sample(List<Long> inos) {
+        int step = Math.max(1, Math.ceilDiv(inos.size(), MAX_SAMPLES));
+        return IntStream.iterate(0, i -> i < inos.size(), i -> i + step)
+                .mapToObj(inos::get)
+                .toList();
     }
 
     /** Returns the files that a rule had excluded from the store, and that the current rules send there. */
@@ -253,20 +300,15 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
     }
 
     private record Part(long files, long bytes, long onlineBytes, long oldest) {
-        /**
-         * Estimates the totals for a list of files from a sample. The first file is always sampled, because it has
-         * waited longest.
-         */
+        /** Estimates the totals for a list of files from a sample. */
         static Part of(Volume volume, List<Long> inos) throws FsException {
-            int step = Math.max(1, (inos.size() + MAX_SAMPLES - 1) / MAX_SAMPLES);
-            long samples = 0;
+            List<Long> sample = sample(inos);
             long files = 0;
             long bytes = 0;
             long onlineBytes = 0;
             long oldest = Long.MAX_VALUE;
-            for (int i = 0; i < inos.size(); i += step) {
-                samples++;
-                try (VolumeFile file = volume.open(inos.get(i), Volume.Access.READ)) {
+            for (long ino : sample) {
+                try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
                     VolumeFile.State state = file.state();
                     if (state.regular() && state.size() > 0) {
                         files++;
@@ -280,7 +322,7 @@ public record ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes
                     }
                 }
             }
-            double share = samples == 0 ? 0 : (double) inos.size() / samples;
+            double share = sample.isEmpty() ? 0 : (double) inos.size() / sample.size();
             return new Part(
                     Math.round(files * share),
                     Math.round(bytes * share),

@@ -48,7 +48,7 @@ public final class Explainer implements Answerer {
             throw new Refusal(Errno.EISDIR, "rules apply only to regular files: name a regular file");
         }
         AgentDefaults defaults = Objects.requireNonNullElse(AgentDefaults.read(volume), own);
-        Obstacles obstacles = Obstacles.of(volume, file, context.stores(), isFailing);
+        Obstacles obstacles = Obstacles.of(context, file, isFailing);
         return Explanation.of(file, context.stores().all(), obstacles, defaults, context.nowSeconds())
                 .encode();
     }

@@ -30,6 +30,10 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
     /** The explanation for a released file with which the agent has nothing left to do. */
     public static final String OFFLINE = "it is offline until it is read or staged";
 
+    private static final String NO_ROOM =
+            "waits for room on the data device, until other files may be released (see the setting 'keep'); a program"
+                    + " that reads the file is served first";
+
     /** What the agent does next with a file. */
     public enum Step {
         NOTHING,
@@ -66,7 +70,10 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
     private static Plan plan(FileStatus file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
         if (file.state().offline() > 0
                 && !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()) {
-            return new Plan(Step.STAGE, 0, "staged when the request has its turn; cold storage takes hours");
+            return new Plan(
+                    Step.STAGE,
+                    0,
+                    "staged when the request has its turn; a copy in a bucket's cold storage class takes hours");
         }
         if (!file.hasContents()) {
             return Plan.nothing("it is empty; the catalog has its name and attributes");
@@ -129,7 +136,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
             return plan.blocked("waits for a store that does not answer");
         }
         return staging && file.state().offline() * VolumeFile.BLOCK > obstacles.roomBytes()
-                ? new Plan(plan.step(), 0, "waits for room on the data device", Plan.Hold.ROOM)
+                ? new Plan(plan.step(), 0, NO_ROOM, Plan.Hold.ROOM)
                 : plan;
     }
 

@@ -12,8 +12,10 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.MediumState;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
 /**
@@ -22,7 +24,7 @@ import org.scoutfs.error.FsException;
  * @param down the ids of the stores that do not answer
  * @param damaged the ids of the stores that have a damage note for the file's copy; older versions of ScoutFS set no
  *     mark on the file
- * @param roomBytes the space on the data device that is available for staging
+ * @param roomBytes the space on the data device that a stage request for the file may use
  * @param media the state of the medium that holds the copy, by store id; trusted media are left out
  */
 public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media) {
@@ -37,8 +39,9 @@ public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<L
      *
      * @param isFailing selects stores that count as down without being asked, since asking could take minutes
      */
-    public static Obstacles of(Volume volume, FileStatus file, StoreSet stores, Predicate<ArchiveStore> isFailing)
+    public static Obstacles of(ArchiveContext context, FileStatus file, Predicate<ArchiveStore> isFailing)
             throws FsException {
+        StoreSet stores = context.stores();
         Set<Long> down = new HashSet<>();
         Set<Long> damaged = new HashSet<>();
         Map<Long, MediumState> media = new HashMap<>();
@@ -59,8 +62,9 @@ public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<L
         }
         stores.missing().forEach(store -> down.add(store.id()));
         media.values().removeIf(MediumState.TRUSTED::equals);
-        Volume.Space space = volume.space();
-        return new Obstacles(down, damaged, space.freeBytes() - space.reserveBytes(), media);
+        Volume.Space space = context.volume().space();
+        long leftFree = context.pressure().leftFreeByRequest(space, file.state().offline() * VolumeFile.BLOCK);
+        return new Obstacles(down, damaged, space.freeBytes() - leftFree, media);
     }
 
     private static OfStore ask(ArchiveStore store, FileStatus file) throws IOException {

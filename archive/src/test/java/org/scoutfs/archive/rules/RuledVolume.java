@@ -244,7 +244,7 @@ public final class RuledVolume implements AutoCloseable {
         return Explanation.of(
                 file,
                 stores,
-                Obstacles.of(volume, file, context.stores(), _ -> false),
+                Obstacles.of(context, file, _ -> false),
                 Objects.requireNonNull(AgentDefaults.read(volume)),
                 now());
     }

@@ -25,6 +25,7 @@ import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.release.OnlineFiles;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -422,6 +423,27 @@ class RulesInAgentTest {
             v.pause(240);
             assertThat(v.indexes().facts(inos, false, VolumeIndexes.Failed.THROW))
                     .isEqualTo(before);
+        });
+    }
+
+    @Test
+    void aNewStoreLacksReleasedFilesUntilItIsFilled() throws Exception {
+        run(() -> {
+            ArchiveStore added = v.stores.getLast();
+            long file = v.create("/f", 100);
+            v.vfs.syncfs();
+            v.indexes().refresh();
+            assertThat(ArchiveBacklog.of(v.volume, added).lacksReleased()).isFalse();
+            v.start(AT_ONCE, List.of(v.stores.getFirst()));
+            v.awaitReleased(file);
+            v.stop();
+            v.indexes().refresh();
+            assertThat(ArchiveBacklog.of(v.volume, added).lacksReleased()).isTrue();
+
+            v.start(AT_ONCE);
+            v.awaitCopies(file, TAPE, DISK);
+            v.indexes().refresh();
+            assertThat(ArchiveBacklog.of(v.volume, added).lacksReleased()).isFalse();
         });
     }
 }

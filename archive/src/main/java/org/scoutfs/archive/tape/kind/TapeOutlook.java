@@ -93,7 +93,9 @@ final class TapeOutlook {
             if (library != null && !barcodes.isEmpty()) {
                 barcodes.removeAll(Set.copyOf(library.stock().present()));
                 if (barcodes.isEmpty()) {
-                    return requested ? plain.with(0, "staged from tape when its cartridge has its turn") : plain;
+                    return requested
+                            ? plain.with(0, "staged from tape as soon as a drive is free for its cartridge")
+                            : plain;
                 }
                 absent = absent.isEmpty() ? barcodes.getFirst() : absent;
             }

@@ -305,8 +305,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, fsid: "1", store: /new}
             exp_annotations:
-              summary: "/new: released files have no copy in this store yet"
-              description: "Wait: the agent copies them from the other stores. Keep those stores until this warning has ended."
+              summary: "/new: some released files have no copy in this store yet"
+              description: "Keep the other stores until this warning has ended, because the agent copies the files from them. 'scoutfs archive status -p MOUNT' shows what is left."
       - alertname: ScoutfsArchiveStoreFilling
         eval_time: 25m
 
@@ -706,7 +706,7 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is suspect"
-              description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run the same command with 'repack --retire' in place of 'verify'."
+              description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run 'scoutfs tape repack --store STORE --retire BARCODE'."
       - alertname: ScoutfsCartridgeLost
         eval_time: 3m
       - alertname: ScoutfsCartridgeLost

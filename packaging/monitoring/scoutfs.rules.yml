@@ -263,8 +263,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.store }}: released files have no copy in this store yet"
-          description: "Wait: the agent copies them from the other stores. Keep those stores until this warning has ended."
+          summary: "{{ $labels.store }}: some released files have no copy in this store yet"
+          description: "Keep the other stores until this warning has ended, because the agent copies the files from them. 'scoutfs archive status -p MOUNT' shows what is left."
       - alert: ScoutfsArchiveStoreDown
         expr: scoutfs_archive_store_up == 0 unless on (store) scoutfs_archive_trouble{trouble="unadopted"} == 1
         for: 10m
@@ -420,7 +420,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: a cartridge is suspect"
-          description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run the same command with 'repack --retire' in place of 'verify'."
+          description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run 'scoutfs tape repack --store STORE --retire BARCODE'."
 
       - alert: ScoutfsCartridgesLow
         expr: max by (store) (scoutfs_tape_cartridges_free) == 0

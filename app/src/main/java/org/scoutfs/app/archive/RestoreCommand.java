@@ -375,7 +375,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         log.plain(summary(made.result));
         boolean whole = made.result.empty() + made.result.damaged() + made.result.absent() == 0;
         if (whole && made.result.earlier() + made.result.leftOut() == 0) {
-            log.plain("nothing is missing: every file of this state has its contents in a store");
+            log.plain("every file of this state was archived, so the restore has left none empty");
         }
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);

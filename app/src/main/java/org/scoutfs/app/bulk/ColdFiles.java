@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.error.Counted;
+import org.scoutfs.archive.report.FileRun;
 import org.scoutfs.error.Errno;
 import org.scoutfs.host.HostClock;
 
@@ -63,10 +63,7 @@ final class ColdFiles {
                 pause = Math.min(MAX_POLL_SECONDS, pause + pause / 2)) {
             if (files != reported) {
                 reported = files;
-                progress.accept("waiting for " + Counted.of(files, "file") + " in "
-                        + Counted.of(byObject.size(), "object")
-                        + " of cold storage or tape; the contents are ordered, and the order stays if this"
-                        + " command is ended");
+                progress.accept(FileRun.waitingText(files, byObject.size(), ""));
             }
             sleep(pause);
             Map<String, List<Retry>> waiting = byObject;

@@ -246,8 +246,9 @@ public enum Alert {
             "If no agent runs, start one."),
     ARCHIVE_STORE_FILLING(
             Severity.WARNING,
-            "released files have no copy in this store yet",
-            "wait: the agent copies them from the other stores. Keep those stores until this warning has ended",
+            "some released files have no copy in this store yet",
+            "keep the other stores until this warning has ended, because the agent copies the files from them."
+                    + " 'scoutfs archive status -p MOUNT' shows what is left",
             "This is normal while a new store is filled. If more than 200 files are left, a sample of them decides."
                     + " The alert needs format version 2."),
     ARCHIVE_STORE_DOWN(
@@ -311,8 +312,8 @@ public enum Alert {
     CARTRIDGE_SUSPECT(
             Severity.WARNING,
             "a cartridge is suspect",
-            "run 'scoutfs tape verify --store STORE {BARCODE}'. If that finds damage, or has found it before, run the"
-                    + " same command with 'repack --retire' in place of 'verify'",
+            "run 'scoutfs tape verify --store STORE {BARCODE}'. If that finds damage, or has found it before, run"
+                    + " 'scoutfs tape repack --store STORE --retire {BARCODE}'",
             "A read has failed, or its record is damaged. No file is released by a copy on it."),
     CARTRIDGES_LOW(
             Severity.WARNING,

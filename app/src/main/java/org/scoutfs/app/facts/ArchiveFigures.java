@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.report.ByteRate;
 import org.scoutfs.archive.review.ContentSums;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -23,8 +24,6 @@ import org.scoutfs.format.SpaceOffer;
  * @param stores those of the volume
  */
 public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
-    /** The time over which an agent measures its rates. */
-    private static final long RATE_SECONDS = 60;
 
     /** Returns those of each volume that has one of these stores, and has answered. */
     public static List<ArchiveFigures> of(List<StoreFacts> stores) {
@@ -117,7 +116,7 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
      * is complete, so a lower rate says nothing about the copies in flight.
      */
     private static boolean isEstimable(ArchiveBacklog backlog, long rate) {
-        return rate > 0 && rate * RATE_SECONDS >= backlog.bytes() / Math.max(1, backlog.files()) / 10;
+        return rate > 0 && rate * ByteRate.WINDOW_SECONDS >= backlog.bytes() / Math.max(1, backlog.files()) / 10;
     }
 
     /** Whether an agent runs that makes room on demand, and has met no obstacle. */

@@ -18,7 +18,7 @@ public final class TapeProblems {
     static final String RETRIED = "remove the cause; the agent tries again by itself";
 
     /** Before the advice for damaged copies: 'archive verify' cannot write to tape. */
-    static final String REPACK = "run 'scoutfs tape repack' on their cartridges; for other damage, ";
+    static final String REPACK = "if a cartridge is suspect or lost, follow the advice for it; for other damage, ";
 
     private static final int MAX_NAMED = 10;
 
@@ -39,10 +39,8 @@ public final class TapeProblems {
         found.addAll(losses(where, library.counts().lost(), library.counts().unseen()));
         library.failures().forEach(failure -> found.add(Alert.TAPE_DEVICE_FAILS.problem(where, failure)));
         if (!library.counts().suspect().isEmpty()) {
-            found.add(Alert.CARTRIDGE_SUSPECT.problem(
-                    where,
-                    named(library.counts().suspect()),
-                    arguments(library.counts().suspect())));
+            List<String> suspect = library.counts().suspect();
+            found.add(Alert.CARTRIDGE_SUSPECT.problem(where, named(suspect), arguments(suspect), arguments(suspect)));
         }
         if (library.counts().free() == 0) {
             found.add(Alert.CARTRIDGES_LOW.problem(where, ""));

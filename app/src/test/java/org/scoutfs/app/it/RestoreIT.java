@@ -241,7 +241,7 @@ class RestoreIT {
             volume.unmount();
         }
         assertThat(restore(store, dir.resolve("second"), PORT + 1, "--stage"))
-                .contains("0 files are empty", "; the stores lack 0");
+                .contains("0 files are empty", "the restore has left none empty", "; the stores lack 0");
         compare(dir.resolve("second"), store, latest);
     }
 

@@ -156,6 +156,17 @@ public final class FileRun {
         return awaitCold(true);
     }
 
+    /**
+     * Returns the line with which a command says that it waits for contents that it has ordered.
+     *
+     * @param example a phrase that names one of the files; may be empty
+     */
+    public static String waitingText(int files, int objects, String example) {
+        return "waiting for " + Counted.of(files, "file") + " in " + Counted.of(objects, "object")
+                + " of cold storage or tape" + example
+                + "; the contents are ordered, and the order stays if this command is stopped";
+    }
+
     private List<Long> awaitCold(boolean firstOnly) throws FsException, IOException, InterruptedException {
         List<Long> done = new ArrayList<>();
         int reported = 0;
@@ -164,10 +175,8 @@ public final class FileRun {
             Map<String, List<Long>> waiting = takeCold();
             if (files != reported) {
                 reported = files;
-                log.info("waiting for " + Counted.of(files, "file") + " in " + Counted.of(waiting.size(), "object")
-                        + " of cold storage, such as "
-                        + volume.name(waiting.values().iterator().next().getFirst())
-                        + "; the restores are ordered, and continue even if this command is stopped");
+                String example = volume.name(waiting.values().iterator().next().getFirst());
+                log.info(waitingText(files, waiting.size(), ", such as " + example));
             }
             clock.sleep(pause);
             for (List<Long> inos : waiting.values()) {

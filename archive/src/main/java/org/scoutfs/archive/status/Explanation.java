@@ -30,9 +30,10 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
     /** The explanation for a released file with which the agent has nothing left to do. */
     public static final String OFFLINE = "it is offline until it is read or staged";
 
-    private static final String NO_ROOM =
-            "waits for room on the data device, until other files may be released (see the setting 'keep'); a program"
-                    + " that reads the file is served first";
+    /** When a stage request gets room, if the agent has watermarks. */
+    private static final String ROOM_COMES =
+            ", until other files may be released (see the setting 'keep'); a program that reads the file is served"
+                    + " first";
 
     /** What the agent does next with a file. */
     public enum Step {
@@ -48,7 +49,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
      */
     public static Explanation of(
             FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
-        Plan plan = applyObstacles(plan(file, stores, defaults, now), file, obstacles);
+        Plan plan = applyObstacles(plan(file, stores, defaults, now), file, obstacles, defaults);
         if (obstacles.down().isEmpty()
                 && !file.hasDamagedCopy()
                 && obstacles.damaged().isEmpty()) {
@@ -113,7 +114,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 .toList();
     }
 
-    private static Plan applyObstacles(Plan plan, FileStatus file, Obstacles obstacles) {
+    private static Plan applyObstacles(Plan plan, FileStatus file, Obstacles obstacles, AgentDefaults defaults) {
         List<Long> sound = storesWithUsableCopy(file, obstacles);
         boolean staging = plan.step() == Step.STAGE;
         boolean lost = sound.isEmpty() && file.state().offline() > 0;
@@ -136,7 +137,11 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
             return plan.blocked("waits for a store that does not answer");
         }
         return staging && file.state().offline() * VolumeFile.BLOCK > obstacles.roomBytes()
-                ? new Plan(plan.step(), 0, NO_ROOM, Plan.Hold.ROOM)
+                ? new Plan(
+                        plan.step(),
+                        0,
+                        "waits for room on the data device" + (defaults.highPercent() <= 100 ? ROOM_COMES : ""),
+                        Plan.Hold.ROOM)
                 : plan;
     }
 

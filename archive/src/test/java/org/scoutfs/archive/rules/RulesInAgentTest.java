@@ -1,6 +1,7 @@
 package org.scoutfs.archive.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.scoutfs.archive.rules.RuledVolume.DISK;
 import static org.scoutfs.archive.rules.RuledVolume.TAPE;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,15 +22,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.release.OnlineFiles;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.Explanation;
+import org.scoutfs.archive.status.Obstacles;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.volume.Volume;
@@ -444,6 +451,35 @@ class RulesInAgentTest {
             v.awaitCopies(file, TAPE, DISK);
             v.indexes().refresh();
             assertThat(ArchiveBacklog.of(v.volume, added).lacksReleased()).isFalse();
+        });
+    }
+
+    @Test
+    void aRequestAboveTheHighWatermarkWaitsForRoom() throws Exception {
+        run(() -> {
+            long file = v.create("/f", 100);
+            v.vfs.syncfs();
+            v.agent(AT_ONCE, v.stores, true, false).run();
+            v.mark(file, IndexMark.Kind.STAGE, 1000, 0);
+            FileStatus status = new FileStatuses(v.context()).read(file);
+            Volume.Space real = v.volume.space();
+            long total = real.totalBytes();
+            Pressure pressure = new Pressure(v.clock(), 85);
+            long leftFree = pressure.leftFreeByRequest(real, BLOCK);
+            assertThat(leftFree).isCloseTo(total * 15 / 100, within(100L));
+            assertThat(pressure.leftFreeByRequest(real, total * 9 / 10)).isEqualTo(real.reserveBytes());
+
+            ArchiveContext plain = v.context();
+            ArchiveContext context = new ArchiveContext(v.volume, plain.stores(), plain.log(), () -> false, pressure);
+            assertThat(Obstacles.of(context, status, _ -> false).roomBytes()).isEqualTo(real.freeBytes() - leftFree);
+
+            Obstacles full = new Obstacles(Set.of(), Set.of(), 0);
+            assertThat(Explanation.of(status, v.stores, full, new AgentDefaults(0, -1, 85), v.now())
+                            .text())
+                    .startsWith("waits for room on the data device, until other files");
+            assertThat(Explanation.of(status, v.stores, full, new AgentDefaults(0, -1, 101), v.now())
+                            .text())
+                    .isEqualTo("waits for room on the data device");
         });
     }
 }

@@ -139,6 +139,14 @@ class SeveralStoresTest {
     }
 
     @Test
+    void theSummarySaysThatItCountsAFileForEachStore() throws Exception {
+        archive(files);
+        assertThat(f.log.summary()).startsWith("archived 1 files").endsWith("failed waits 0");
+        archive(packed);
+        assertThat(f.log.summary()).startsWith("archived 2 files").endsWith("counts once for each store");
+    }
+
+    @Test
     void aLostCopyIsMadeAnew() throws Exception {
         archive(files);
         archive(packed);

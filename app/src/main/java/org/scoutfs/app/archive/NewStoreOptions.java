@@ -22,6 +22,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -122,7 +123,8 @@ final class NewStoreOptions {
                             ArchiveSettings.read(volume).stores().isEmpty() ? "the" : "a further",
                             volume.fsid()));
             if (settings != null) {
-                log.plain("it " + Attachment.text(settings) + "; give it cartridges with 'scoutfs tape label'");
+                log.plain("it " + Attachment.text(settings) + "; give it cartridges with 'scoutfs tape label --store "
+                        + ShownText.asArgument(Storages.displayName(place)) + " --blank COUNT'");
             }
         } catch (IOException e) {
             Errno errno = e instanceof PlaceInUseException ? Errno.EEXIST : Failures.errno(e);

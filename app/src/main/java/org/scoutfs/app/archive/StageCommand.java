@@ -3,6 +3,7 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.scoutfs.app.requests.RequestOptions;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
@@ -86,9 +87,16 @@ public final class StageCommand extends FilesCommand {
             if (all) {
                 stage.addAll();
             }
-            forEachFile((file, ino) -> stage.add(ino, NameText.of(file)));
+            AtomicLong found = new AtomicLong();
+            forEachFile((file, ino) -> {
+                found.incrementAndGet();
+                stage.add(ino, NameText.of(file));
+            });
             long failed = stage.finish();
-            if (failed > 1) {
+            if (failed == 0) {
+                log.info((all ? "all files were" : Counted.of(found.get(), "file was", "files were"))
+                        + " staged or already online");
+            } else if (failed > 1) {
                 log.problem(Counted.of(failed, "file is", "files are") + " not staged");
             }
             return failed == 0;

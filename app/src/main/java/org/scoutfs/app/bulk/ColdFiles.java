@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.FileRun;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.host.HostClock;
 
@@ -63,7 +64,8 @@ final class ColdFiles {
                 pause = Math.min(MAX_POLL_SECONDS, pause + pause / 2)) {
             if (files != reported) {
                 reported = files;
-                progress.accept(FileRun.waitingText(files, byObject.size(), ""));
+                progress.accept(FileRun.waitingText(
+                        files, " in " + Counted.of(byObject.size(), "object") + " of cold storage or tape"));
             }
             sleep(pause);
             Map<String, List<Retry>> waiting = byObject;

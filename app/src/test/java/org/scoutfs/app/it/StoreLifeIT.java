@@ -135,6 +135,8 @@ class StoreLifeIT {
 
         write("limited-open");
         succeed("run", "--once");
+        assertThat(succeed("stage", "--store", "old", file("limited 2")))
+                .contains("1 file was staged or already online");
         succeed("release", "--store", "old", file("limited-open"));
         try (var _ = Files.newInputStream(root.resolve("limited-open"))) {
             Files.delete(root.resolve("limited-open"));

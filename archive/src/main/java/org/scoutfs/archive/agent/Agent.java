@@ -238,7 +238,8 @@ public final class Agent {
             ArchiveSettings latest = ArchiveSettings.read(volume);
             set.applyTraffic(latest);
             if (stores.needNewSession(latest)) {
-                log.info("the archive settings of the volume have changed; the agent now uses the new ones");
+                log.info("the stores or the archive settings of the volume have changed; the agent now uses the new"
+                        + " ones");
                 threads.renew();
             }
             return SETTINGS_MS;

@@ -259,7 +259,7 @@ final class AgentSession implements AutoCloseable {
         threads.loop("archive-summary", "cannot log the summary of the agent's work", () -> {
             if (!log.summary().equals(lastSummary)) {
                 lastSummary = log.summary();
-                log.info(lastSummary);
+                log.info(lastSummary + "; these are totals since the agent started");
             }
             return SUMMARY_MS;
         });

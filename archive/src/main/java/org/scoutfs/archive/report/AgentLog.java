@@ -100,18 +100,19 @@ public final class AgentLog {
         return text.toString();
     }
 
-    /** Returns the main counts in one line of text. */
+    /** Returns the main counts since the start, in one line of text. */
     public String summary() {
         return String.format(
                 Locale.ROOT,
-                "archived %d files (%s), released %d (%s), staged %d (%s), failed waits %d",
+                "archived %d files (%s), released %d (%s), staged %d (%s), failed waits %d%s",
                 get(AgentCount.FILES_ARCHIVED),
                 ByteSizes.humanSpaced(get(AgentCount.BYTES_ARCHIVED)),
                 get(AgentCount.FILES_RELEASED),
                 ByteSizes.humanSpaced(get(AgentCount.BYTES_RELEASED)),
                 get(AgentCount.FILES_STAGED),
                 ByteSizes.humanSpaced(get(AgentCount.BYTES_STAGED)),
-                get(AgentCount.WAITS_FAILED));
+                get(AgentCount.WAITS_FAILED),
+                archivedBytes.size() > 1 ? "; an archived file counts once for each store" : "");
     }
 
     public synchronized void progress(String text) {

@@ -46,6 +46,12 @@ public final class FileRun {
     @GuardedBy("this")
     private int coldFiles;
 
+    /** The first of the waiting files that is on tape; null if none is. */
+    @GuardedBy("this")
+    private @Nullable OnMedium firstOnTape;
+
+    private record OnMedium(long ino, String medium) {}
+
     /** What is done with each file. */
     @FunctionalInterface
     public interface Action {
@@ -79,7 +85,7 @@ public final class FileRun {
         try {
             return attempt(ino, path);
         } catch (ColdObjectException e) {
-            addCold(e.name(), List.of(ino));
+            addCold(e, List.of(ino));
             return false;
         }
     }
@@ -118,6 +124,17 @@ public final class FileRun {
         coldFiles += inos.size();
     }
 
+    private synchronized void addCold(ColdObjectException cause, List<Long> inos) {
+        addCold(cause.name(), inos);
+        if (firstOnTape == null && !cause.medium().isEmpty()) {
+            firstOnTape = new OnMedium(inos.getFirst(), cause.medium());
+        }
+    }
+
+    private synchronized @Nullable OnMedium firstOnTape() {
+        return firstOnTape;
+    }
+
     private synchronized int coldFiles() {
         return coldFiles;
     }
@@ -126,6 +143,7 @@ public final class FileRun {
         Map<String, List<Long>> all = cold;
         cold = new LinkedHashMap<>();
         coldFiles = 0;
+        firstOnTape = null;
         return all;
     }
 
@@ -159,11 +177,10 @@ public final class FileRun {
     /**
      * Returns the line with which a command says that it waits for contents that it has ordered.
      *
-     * @param example a phrase that names one of the files; may be empty
+     * @param where the phrase after the number of files, which says where they are
      */
-    public static String waitingText(int files, int objects, String example) {
-        return "waiting for " + Counted.of(files, "file") + " in " + Counted.of(objects, "object")
-                + " of cold storage or tape" + example
+    public static String waitingText(int files, String where) {
+        return "waiting for " + Counted.of(files, "file") + where
                 + "; the contents are ordered, and the order stays if this command is stopped";
     }
 
@@ -172,11 +189,11 @@ public final class FileRun {
         int reported = 0;
         for (long pause = FIRST_POLL_NANOS; coldFiles() > 0; pause = Math.min(MAX_POLL_NANOS, pause + pause / 2)) {
             int files = coldFiles();
+            OnMedium onTape = firstOnTape();
             Map<String, List<Long>> waiting = takeCold();
             if (files != reported) {
                 reported = files;
-                String example = volume.name(waiting.values().iterator().next().getFirst());
-                log.info(waitingText(files, waiting.size(), ", such as " + example));
+                log.info(waitingText(files, where(waiting, onTape)));
             }
             clock.sleep(pause);
             for (List<Long> inos : waiting.values()) {
@@ -184,6 +201,14 @@ public final class FileRun {
             }
         }
         return done;
+    }
+
+    private String where(Map<String, List<Long>> waiting, @Nullable OnMedium onTape) {
+        if (onTape != null) {
+            return ", such as " + volume.name(onTape.ino) + " on " + onTape.medium;
+        }
+        return " in " + Counted.of(waiting.size(), "object") + " of cold storage, such as "
+                + volume.name(waiting.values().iterator().next().getFirst());
     }
 
     /**
@@ -201,7 +226,7 @@ public final class FileRun {
                     done.add(inos.get(i));
                 }
             } catch (ColdObjectException e) {
-                addCold(e.name(), inos.subList(i, inos.size()));
+                addCold(e, inos.subList(i, inos.size()));
                 return;
             }
         }

@@ -34,6 +34,11 @@ public class ColdObjectException extends ObjectException {
         return name;
     }
 
+    /** Returns a phrase that names the medium that has to be loaded; empty if the object is in a bucket. */
+    public String medium() {
+        return "";
+    }
+
     public long sinceSeconds() {
         return sinceSeconds;
     }

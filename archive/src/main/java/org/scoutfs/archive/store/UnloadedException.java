@@ -28,7 +28,7 @@ public abstract class UnloadedException extends ColdObjectException {
         return store;
     }
 
-    /** Returns a phrase that names the medium that has to be loaded. */
+    @Override
     public String medium() {
         return medium;
     }

@@ -92,6 +92,9 @@ class SharedDriveTest {
             site.start(0);
             site.await("stage ends", served::isDone);
             assertThat(served.get()).isZero();
+            assertThat(site.lines.toString())
+                    .contains("waiting for 1 file, such as /f on the cartridge A0;")
+                    .doesNotContain("cold storage");
             assertThat(site.facts(ino).stat().offlineBlocks()).isZero();
         });
     }

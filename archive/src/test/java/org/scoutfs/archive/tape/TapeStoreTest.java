@@ -300,7 +300,7 @@ class TapeStoreTest {
         site.run(() -> {
             site.addStore("A", 1, 5 * MIB, SMALL);
             long ino = site.create("f", 20 * MIB);
-            assertThatThrownBy(site::archive).hasMessageContaining("label more with 'scoutfs tape label'");
+            assertThatThrownBy(site::archive).hasMessageContaining("label more with 'scoutfs tape label --store ");
             assertThat(site.copies(ino)).isZero();
         });
     }

@@ -141,8 +141,11 @@ public final class CartridgeReader implements TapeReader {
             return failure;
         }
         noteDamage(why);
-        return new DamagedObjectException(
-                "cartridge " + label.barcode() + " of " + data.location() + ": " + Reason.of(why));
+        // Some reasons begin with the name of the cartridge, which the message needs only once.
+        String cartridge = "cartridge " + label.barcode();
+        String reason = Reason.of(why);
+        return new DamagedObjectException(cartridge + " of " + data.location()
+                + (reason.startsWith(cartridge) ? reason.substring(cartridge.length()) : ": " + reason));
     }
 
     private Cartridge open() throws IOException {

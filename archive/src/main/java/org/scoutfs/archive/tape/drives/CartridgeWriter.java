@@ -19,6 +19,7 @@ import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Appender;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
@@ -261,7 +262,7 @@ public final class CartridgeWriter implements AutoCloseable {
         }
         if (open.isEmpty()) {
             store.checkPresent();
-            throw new NoCartridgeException("it has no cartridge with room: label more with 'scoutfs tape label'");
+            throw new NoCartridgeException("it has no cartridge with room: " + labelMore());
         }
         String wanted = open.stream()
                 .map(CartridgeRecord::barcode)
@@ -269,7 +270,7 @@ public final class CartridgeWriter implements AutoCloseable {
                 .orElseThrow();
         if (!library.obstacle(wanted).isEmpty()) {
             throw new NoCartridgeException("no cartridge with room can be loaded: " + library.obstacle(wanted)
-                    + ". Correct that, or label more with 'scoutfs tape label'");
+                    + ". Correct that, or " + labelMore());
         }
         library.want(wanted);
         throw new NoCartridgeException("no cartridge with room is in the library: insert " + wanted);
@@ -378,7 +379,11 @@ public final class CartridgeWriter implements AutoCloseable {
                         && library.obstacle(barcode).isEmpty())
                 .findFirst()
                 .ifPresent(library::want);
-        return ". No cartridge with room works: if the drives are sound, label more with 'scoutfs tape label'";
+        return ". No cartridge with room works: if the drives are sound, " + labelMore();
+    }
+
+    private String labelMore() {
+        return "label more with 'scoutfs tape label --store " + ShownText.asArgument(store.location()) + " --blank 1'";
     }
 
     private static boolean isProtected(@Nullable Throwable failure) {

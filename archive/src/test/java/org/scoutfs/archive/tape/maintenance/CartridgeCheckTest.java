@@ -81,6 +81,24 @@ class CartridgeCheckTest {
     }
 
     @Test
+    void aFailedRecallNamesItsCartridgeOnce() throws Exception {
+        run(false, () -> {
+            site.release(List.of(large));
+            site.cartridges
+                    .get("A0")
+                    .corrupt(jobs.pieces(large).getFirst().archive().position() + 20, 0);
+            site.start(0);
+
+            assertThat(site.read(0, large)).isNotEqualTo("right");
+
+            site.stopAgents();
+            assertThat(site.lines.toString())
+                    .containsPattern("cartridge A0 of \\S+, tape file \\d+: part")
+                    .doesNotContainPattern("cartridge A0 of \\S+ cartridge A0");
+        });
+    }
+
+    @Test
     void damageNamesItsFilesAndSoundReadingClearsSuspicion() throws Exception {
         run(false, () -> {
             long block = jobs.pieces(large).getFirst().archive().position() + 20;

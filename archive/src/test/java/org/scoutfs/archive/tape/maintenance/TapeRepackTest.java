@@ -79,7 +79,7 @@ class TapeRepackTest {
             assertThat(jobs.names("tape/archives/A0/")).isEmpty();
             assertThat(jobs.job("repack", "A0")).endsWith("A0 is free\nok");
             assertThat(jobs.job("repack", "A2", "--to=A0", "--retire"))
-                    .contains("is retired")
+                    .containsPattern("is retired: take it out with 'scoutfs tape export --store \\S+ A2'")
                     .endsWith("ok");
 
             assertThat(jobs.barcodes(files.get(1))).containsExactly("A0");

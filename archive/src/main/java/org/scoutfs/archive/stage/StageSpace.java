@@ -188,8 +188,8 @@ final class StageSpace {
         Volume.Space now = volume.space();
         return new FsException(
                 Errno.ENOSPC,
-                ("staging needs %s; the data device has %s free, minus what was just staged,"
-                                + " and %s must be left to writers: release other files")
+                ("staging needs %s, but the data device has at most %s free, and %s must be left to writers:"
+                                + " make room with 'scoutfs archive release' on other files")
                         .formatted(
                                 ByteSizes.humanSpaced(bytes),
                                 ByteSizes.humanSpaced(now.freeBytes()),

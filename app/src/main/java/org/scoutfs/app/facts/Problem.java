@@ -151,6 +151,18 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 "try again, as root; 'scoutfs archive status' waits for the answer, or says what is in the way");
     }
 
+    /** Returns the warning for a volume that has lost a store, until an agent has searched all its files. */
+    public static Problem searching(MountFacts mount) {
+        return new Problem(
+                        Alert.ARCHIVE_STORE_DOWN.alertName(),
+                        false,
+                        "volume " + mount.fsid(),
+                        "a store is lost or omitted, and it is not known yet whether it had the only copy of a file",
+                        "wait for the agent's search, which needs a running agent and another store;"
+                                + " 'scoutfs archive store list -p MOUNT' shows the result")
+                .forMount(mount.mountPoint());
+    }
+
     private static void ofMount(MountFacts mount, List<Problem> found) {
         String where = mount.mountPoint();
         Map<String, String> troubles = mount.files().lines("troubles");

@@ -21,6 +21,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.FormerOwners.Finding;
+import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.Storages;
@@ -66,6 +67,9 @@ public final class Stores {
     /** The stores that the volumes have named last, by fsid. */
     private final Map<Long, List<Target>> ofVolumes = new ConcurrentHashMap<>();
 
+    /** Whether it is not known yet which files a lost store has taken with it, by fsid in hexadecimal. */
+    private final Map<String, Boolean> searching = new ConcurrentHashMap<>();
+
     private final AtomicBoolean started = new AtomicBoolean();
 
     private record Answer<T>(@Nullable T found, long nanos) {}
@@ -99,6 +103,12 @@ public final class Stores {
                                 store.place(),
                                 new StoreFacts.Owner(mountPoint, store.name())))
                         .toList();
+            }
+        }
+
+        boolean isSearching(String mountPoint) throws FsException {
+            try (Volume volume = new MountedVolume(mountPoint)) {
+                return StrandedFiles.areUnknown(volume, ArchiveSettings.read(volume));
             }
         }
 
@@ -223,6 +233,11 @@ public final class Stores {
         return names.isEmpty() && !ofVolumes.containsKey(Long.parseUnsignedLong(mount.fsid(), 16));
     }
 
+    /** Whether a volume has lost a store, and no agent has finished the search for the files that only it had. */
+    public boolean isSearching(MountFacts mount) {
+        return searching.getOrDefault(mount.fsid(), false);
+    }
+
     /** A volume that does not answer keeps the stores that it has named before. */
     private List<Target> targets(List<MountFacts> mounts, Map<Long, String> mountPoints, long volumeMs)
             throws InterruptedException {
@@ -235,6 +250,8 @@ public final class Stores {
                         .noneMatch(mount -> mount.fsid().equals(HexFormat.of().toHexDigits(fsid))));
         Map<String, Callable<Optional<ArchiveProgress>>> calls = new LinkedHashMap<>();
         mountPoints.forEach((fsid, mountPoint) -> calls.put("stores of " + fsid, () -> {
+            answer(() -> source.isSearching(mountPoint))
+                    .ifPresent(now -> searching.put(HexFormat.of().toHexDigits(fsid), now));
             answer(() -> source.stores(mountPoint)).ifPresent(stores -> ofVolumes.put(fsid, stores));
             // A volume refuses the question of a user who is not root.
             ofVolumes.putIfAbsent(fsid, List.of());

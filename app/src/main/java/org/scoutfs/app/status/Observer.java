@@ -155,6 +155,10 @@ final class Observer {
         List<Problem> problems = new ArrayList<>(fencingElsewhere(mounts, cluster));
         problems.addAll(Problem.of(mounts, archives, scrubs, now));
         problems.addAll(ScrubFacts.failures(scrubs));
+        found.stream()
+                .map(volume -> volume.local().getFirst())
+                .filter(stores::isSearching)
+                .forEach(mount -> problems.add(Problem.searching(mount)));
         if (problems.isEmpty()) {
             found.stream()
                     .filter(volume -> stores.lacksStoresOf(volume.local().getFirst()))

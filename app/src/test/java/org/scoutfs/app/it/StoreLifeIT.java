@@ -218,8 +218,10 @@ class StoreLifeIT {
 
         Files.move(dir.resolve("doomed"), dir.resolve("doomed.away"));
         assertThat(succeed("store lose", "doomed")).contains("is lost");
+        assertThat(status()).contains("not known yet whether it had the only copy");
         startAgent(agent);
         awaitStranded("only-doomed");
+        eventually(() -> assertThat(status()).doesNotContain("not known yet whether"));
         eventually(() -> assertThat(status()).contains("only-doomed"));
         awaitState("present", "copies", 2);
         assertThat(root.resolve("present")).hasContent("present");

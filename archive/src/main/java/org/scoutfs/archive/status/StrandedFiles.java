@@ -65,6 +65,19 @@ public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, 
         }
     }
 
+    /**
+     * Returns whether files may be lost that the search has not found yet. A retired store does not count, because the
+     * other stores have got all that it had.
+     */
+    public static boolean areUnknown(Volume volume, ArchiveSettings settings) throws FsException {
+        if (settings.ids(state -> !state.isUsable() && state != KnownStore.State.RETIRED)
+                .isEmpty()) {
+            return false;
+        }
+        StrandedFiles result = read(volume, settings);
+        return result != null && result.next != null;
+    }
+
     static StrandedFiles start(String stores) {
         return new StrandedFiles(stores, ChangeIndex.START, 0, List.of());
     }

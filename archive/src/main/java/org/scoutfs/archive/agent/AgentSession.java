@@ -269,7 +269,9 @@ final class AgentSession implements AutoCloseable {
         VolumeIndexes indexes = volume.indexes();
         if (indexes != null) {
             SpaceMarks marks = new SpaceMarks(indexes, clock);
-            OfferKeeper offers = new OfferKeeper(context, marks, tasks, releases, this::isReleasingAgent, options);
+            boolean mayRelease = !tasks.isEmpty() && !secondSite;
+            OfferKeeper offers =
+                    new OfferKeeper(context, marks, tasks, releases, mayRelease, this::isReleasingAgent, options);
             new SpaceWork(context, marks, offers, options, threads).start();
         }
     }

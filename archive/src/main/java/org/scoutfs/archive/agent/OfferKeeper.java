@@ -23,9 +23,10 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Keeps the volume's {@link SpaceOffer}, the mark that makes writers wait for space, up to date. The agent that
- * releases creates and withdraws the offer. While programs wait for space, each agent that is making room raises the
- * offer's progress counter, and an agent that knows why no room can be made writes that reason into the offer. Not
- * thread-safe.
+ * releases renews and withdraws the offer. An agent with watermarks creates a missing offer when it starts, without
+ * waiting for a store's lock, because the holder of that lock may have died. While programs wait for space, each agent
+ * that is making room raises the offer's progress counter, and an agent that knows why no room can be made writes that
+ * reason into the offer. Not thread-safe.
  */
 final class OfferKeeper {
     private static final long MAX_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -52,6 +53,9 @@ final class OfferKeeper {
 
     /** Whether this agent was the one that releases when {@link #updateOffer} last ran. */
     private volatile boolean led;
+
+    /** Whether the next call of {@link #updateOffer} creates a missing offer, even if another agent releases. */
+    private boolean offersAtStart;
 
     private long progress;
 
@@ -90,6 +94,7 @@ final class OfferKeeper {
     /**
      * Creates the keeper.
      *
+     * @param mayLead whether this agent can become the one that releases
      * @param leads whether this agent is the one that releases
      */
     OfferKeeper(
@@ -97,6 +102,7 @@ final class OfferKeeper {
             SpaceMarks marks,
             List<StoreTasks> tasks,
             ReleaseWork releases,
+            boolean mayLead,
             BooleanSupplier leads,
             AgentOptions options) {
         this.context = context;
@@ -107,6 +113,7 @@ final class OfferKeeper {
         this.releases = releases;
         this.leads = leads;
         this.policy = options.policy(context.stores().settings());
+        this.offersAtStart = mayLead && policy.hasWatermarks();
         this.timeoutSeconds = options.spaceWaitSeconds(context.stores().settings());
         this.progressNanos = clock.nanoTime();
         this.workNanos = clock.nanoTime();
@@ -137,7 +144,7 @@ final class OfferKeeper {
         SpaceOffer next;
         if (leader && !policy.hasWatermarks()) {
             next = null;
-        } else if (begins || leader && present == null) {
+        } else if (begins || present == null && (leader || offersAtStart)) {
             // A higher progress makes mounts that gave up waiting for the former agent wait again.
             next = present == null
                     ? new SpaceOffer(timeoutSeconds, context.nowSeconds(), 0, false, "")
@@ -149,6 +156,7 @@ final class OfferKeeper {
             marks.write(next);
         }
         led = leader;
+        offersAtStart = false;
         if (leader) {
             marks.removeStale();
         }

@@ -1,0 +1,77 @@
+package org.scoutfs.archive.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.scoutfs.archive.stores.StoresFixture.A;
+import static org.scoutfs.archive.stores.StoresFixture.B;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.space.SpaceMarks;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.SpaceOffer;
+
+/** The test holds the lock of the first store, as an agent does that has died before it could offer room. */
+@Tag("slow")
+class FirstOfferTest {
+    private StoresFixture f;
+
+    @BeforeEach
+    void make(@TempDir Path directory) throws Exception {
+        f = new StoresFixture(directory);
+    }
+
+    @AfterEach
+    void close() {
+        f.close();
+    }
+
+    private SpaceMarks marks() throws FsException {
+        return new SpaceMarks(f.v.indexes(), f.v.clock());
+    }
+
+    private @Nullable SpaceOffer offerAfter(long seconds) throws Exception {
+        f.v.pause(seconds);
+        return marks().read().offer();
+    }
+
+    @Test
+    void anAgentThatIsLockedOutOffersRoomOnceItHasWatermarks() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            try (ObjectStorage.Held held = f.store(A).tryLock()) {
+                assertThat(held).isNotNull();
+                f.start();
+                assertThat(offerAfter(20)).isNull();
+
+                f.change(settings -> settings.with(Setting.HIGH_WATER, 85L).with(Setting.LOW_WATER, 75L));
+
+                assertThat(offerAfter(20)).as("%s", f.v.lines).isNotNull();
+            }
+        });
+    }
+
+    /** The agent that releases withdraws the offer if it has no watermarks. */
+    @Test
+    void anAgentThatIsLockedOutLeavesAWithdrawnOfferAlone() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.change(settings -> settings.with(Setting.HIGH_WATER, 85L).with(Setting.LOW_WATER, 75L));
+            try (ObjectStorage.Held _ = f.store(A).tryLock()) {
+                f.start();
+                assertThat(offerAfter(2)).as("%s", f.v.lines).isNotNull();
+
+                marks().write(null);
+
+                assertThat(offerAfter(60)).isNull();
+            }
+        });
+    }
+}

@@ -93,7 +93,7 @@ public final class StageCommand extends FilesCommand {
                 stage.add(ino, NameText.of(file));
             });
             long failed = stage.finish();
-            if (failed == 0) {
+            if (failed == 0 && (all || found.get() > 0)) {
                 log.info((all ? "all files were" : Counted.of(found.get(), "file was", "files were"))
                         + " staged or already online");
             } else if (failed > 1) {

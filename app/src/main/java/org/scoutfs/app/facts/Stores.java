@@ -64,11 +64,8 @@ public final class Stores {
     private final Map<String, Answer<DiskState>> disks = new ConcurrentHashMap<>();
     private final Map<String, Boolean> forbidden = new ConcurrentHashMap<>();
 
-    /** The stores that the volumes have named last, by fsid. */
-    private final Map<Long, List<Target>> ofVolumes = new ConcurrentHashMap<>();
-
-    /** Whether it is not known yet which files a lost store has taken with it, by fsid in hexadecimal. */
-    private final Map<String, Boolean> searching = new ConcurrentHashMap<>();
+    /** What the volumes have last said about their stores, by fsid. */
+    private final Map<Long, Known> ofVolumes = new ConcurrentHashMap<>();
 
     private final AtomicBoolean started = new AtomicBoolean();
 
@@ -91,24 +88,32 @@ public final class Stores {
         }
     }
 
+    /**
+     * What a volume knows of its stores.
+     *
+     * @param usable the active and retiring stores
+     * @param searching whether a store is lost, and it is not known yet which files only that store had
+     */
+    record Known(List<Target> usable, boolean searching) {
+        static final Known NOTHING = new Known(List.of(), false);
+    }
+
     /** Stores and time, which tests replace. */
     static class Source {
-        /** Returns the active and retiring stores of a volume; none for a user who is not root. */
-        List<Target> stores(String mountPoint) throws FsException {
+        /** Returns what a volume knows of its stores. The volume refuses a user who is not root. */
+        Known stores(String mountPoint) throws FsException {
             try (Volume volume = new MountedVolume(mountPoint)) {
-                return ArchiveSettings.read(volume).stores().stream()
+                ArchiveSettings settings = ArchiveSettings.read(volume);
+                List<Target> usable = settings.stores().stream()
                         .filter(store -> store.state().isUsable())
                         .map(store -> new Target(
                                 Storages.withoutOptions(store.place()),
                                 store.place(),
                                 new StoreFacts.Owner(mountPoint, store.name())))
                         .toList();
-            }
-        }
-
-        boolean isSearching(String mountPoint) throws FsException {
-            try (Volume volume = new MountedVolume(mountPoint)) {
-                return StrandedFiles.areUnknown(volume, ArchiveSettings.read(volume));
+                return new Known(
+                        usable,
+                        answer(() -> StrandedFiles.areUnknown(volume, settings)).orElse(true));
             }
         }
 
@@ -235,33 +240,31 @@ public final class Stores {
 
     /** Whether a volume has lost a store, and no agent has finished the search for the files that only it had. */
     public boolean isSearching(MountFacts mount) {
-        return searching.getOrDefault(mount.fsid(), false);
+        return ofVolumes.getOrDefault(Long.parseUnsignedLong(mount.fsid(), 16), Known.NOTHING).searching;
     }
 
     /** A volume that does not answer keeps the stores that it has named before. */
     private List<Target> targets(List<MountFacts> mounts, Map<Long, String> mountPoints, long volumeMs)
             throws InterruptedException {
-        if (!names.isEmpty()) {
-            return names.stream().map(name -> new Target(name, name, null)).toList();
-        }
         ofVolumes
                 .keySet()
                 .removeIf(fsid -> mounts.stream()
                         .noneMatch(mount -> mount.fsid().equals(HexFormat.of().toHexDigits(fsid))));
         Map<String, Callable<Optional<ArchiveProgress>>> calls = new LinkedHashMap<>();
         mountPoints.forEach((fsid, mountPoint) -> calls.put("stores of " + fsid, () -> {
-            answer(() -> source.isSearching(mountPoint))
-                    .ifPresent(now -> searching.put(HexFormat.of().toHexDigits(fsid), now));
             answer(() -> source.stores(mountPoint)).ifPresent(stores -> ofVolumes.put(fsid, stores));
             // A volume refuses the question of a user who is not root.
-            ofVolumes.putIfAbsent(fsid, List.of());
+            ofVolumes.putIfAbsent(fsid, Known.NOTHING);
             return Optional.empty();
         }));
         questions.begin(calls).await(TimedCalls.deadline(volumeMs));
+        if (!names.isEmpty()) {
+            return names.stream().map(name -> new Target(name, name, null)).toList();
+        }
         Map<String, Target> all = new LinkedHashMap<>();
         new TreeMap<>(ofVolumes)
                 .values()
-                .forEach(some -> some.forEach(target -> all.putIfAbsent(target.shown, target)));
+                .forEach(known -> known.usable.forEach(target -> all.putIfAbsent(target.shown, target)));
         return List.copyOf(all.values());
     }
 

@@ -51,11 +51,12 @@ class StoresTest {
         }
 
         @Override
-        List<Stores.Target> stores(String mountPoint) {
-            return Stream.of("s3://tape/one?region=there", "no-such-directory")
+        Stores.Known stores(String mountPoint) {
+            List<Stores.Target> usable = Stream.of("s3://tape/one?region=there", "no-such-directory")
                     .map(place -> new Stores.Target(
                             Storages.withoutOptions(place), place, new StoreFacts.Owner(mountPoint, "one")))
                     .toList();
+            return new Stores.Known(usable, false);
         }
 
         @Override

@@ -137,6 +137,9 @@ class StoreLifeIT {
         succeed("run", "--once");
         assertThat(succeed("stage", "--store", "old", file("limited 2")))
                 .contains("1 file was staged or already online");
+        InProcess.Result missing = run("stage", "--store", "old", file("no-such-file"));
+        assertThat(missing.exitCode()).isOne();
+        assertThat(missing.out()).doesNotContain("staged");
         succeed("release", "--store", "old", file("limited-open"));
         try (var _ = Files.newInputStream(root.resolve("limited-open"))) {
             Files.delete(root.resolve("limited-open"));
@@ -219,6 +222,9 @@ class StoreLifeIT {
         Files.move(dir.resolve("doomed"), dir.resolve("doomed.away"));
         assertThat(succeed("store lose", "doomed")).contains("is lost");
         assertThat(status()).contains("not known yet whether it had the only copy");
+        assertThat(InProcess.run("status", "--store", dir.resolve("new").toString())
+                        .out())
+                .contains("not known yet whether it had the only copy");
         startAgent(agent);
         awaitStranded("only-doomed");
         eventually(() -> assertThat(status()).doesNotContain("not known yet whether"));

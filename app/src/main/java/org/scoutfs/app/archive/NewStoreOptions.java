@@ -14,6 +14,7 @@ import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.command.HelpLayout;
@@ -22,7 +23,6 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
-import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -123,8 +123,8 @@ final class NewStoreOptions {
                             ArchiveSettings.read(volume).stores().isEmpty() ? "the" : "a further",
                             volume.fsid()));
             if (settings != null) {
-                log.plain("it " + Attachment.text(settings) + "; give it cartridges with 'scoutfs tape label --store "
-                        + ShownText.asArgument(Storages.displayName(place)) + " --blank COUNT'");
+                log.plain("it " + Attachment.text(settings) + "; give it cartridges with "
+                        + TapeStores.command("label", Storages.displayName(place), "--blank COUNT"));
             }
         } catch (IOException e) {
             Errno errno = e instanceof PlaceInUseException ? Errno.EEXIST : Failures.errno(e);

@@ -19,7 +19,6 @@ import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
-import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Appender;
 import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
@@ -383,7 +382,7 @@ public final class CartridgeWriter implements AutoCloseable {
     }
 
     private String labelMore() {
-        return "label more with 'scoutfs tape label --store " + ShownText.asArgument(store.location()) + " --blank 1'";
+        return "label more with " + TapeStores.command("label", store.location(), "--blank 1");
     }
 
     private static boolean isProtected(@Nullable Throwable failure) {

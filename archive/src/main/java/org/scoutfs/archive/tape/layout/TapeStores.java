@@ -6,6 +6,7 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.tape.cartridges.DeadCopies;
 import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.libc.ShownText;
 
 /** Gives access to the features of an {@link ArchiveStore} that only tape stores have. */
 public final class TapeStores {
@@ -36,6 +37,11 @@ public final class TapeStores {
      */
     public static void readThroughOwner(ArchiveStore store, boolean on) {
         layout(store).readThroughOwner(on);
+    }
+
+    /** Returns a 'scoutfs tape' command for the store at a location, in quotes, as messages advise it. */
+    public static String command(String name, String location, String arguments) {
+        return "'scoutfs tape " + name + " --store " + ShownText.asArgument(location) + " " + arguments + "'";
     }
 
     private static TapeLayout layout(ArchiveStore store) {

@@ -110,8 +110,8 @@ public final class CartridgeCheck {
             job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
                     + (scan.recorded() == 0 ? "" : "indexes made anew " + scan.recorded() + "; ")
                     + (scan.hasProblems()
-                            ? "damaged files " + files + "; it is suspect: run 'scoutfs tape repack --store "
-                                    + ShownText.asArgument(store.location()) + " --retire " + barcode + "'"
+                            ? "damaged files " + files + "; it is suspect: run "
+                                    + TapeStores.command("repack", store.location(), "--retire " + barcode)
                             : "all is sound"));
         }
     }

@@ -6,7 +6,6 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.layout.TapeStores;
-import org.scoutfs.libc.ShownText;
 
 /** The job of {@code scoutfs tape lose}. Its arguments are barcodes. It moves no cartridge. */
 public final class Losses {
@@ -28,9 +27,9 @@ public final class Losses {
         TapeStores.data(job.store())
                 .cartridges()
                 .change(Cartridges.record(job, barcode).label(), record -> record.worsenedTo(State.LOST));
-        job.print(barcode + " is lost; 'scoutfs tape repack --store "
-                + ShownText.asArgument(job.store().location()) + " " + barcode
-                + "' recreates its copies from the volume and the other stores");
+        job.print(barcode + " is lost; "
+                + TapeStores.command("repack", job.store().location(), barcode)
+                + " recreates its copies from the volume and the other stores");
     }
 
     /**

@@ -21,7 +21,6 @@ import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
-import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.library.Mount;
@@ -177,14 +176,9 @@ public final class Repack {
         if (data.cartridges().all().stream()
                 .noneMatch(other -> other.state() == State.OPEN && destinations.test(other.barcode()))) {
             throw new IOException("no other cartridge with room " + (to.isEmpty() ? "is labelled" : "matches --to")
-                    + ": label one with " + command("label", "--blank 1"));
+                    + ": label one with "
+                    + TapeStores.command("label", job.store().location(), "--blank 1"));
         }
-    }
-
-    /** Returns a tape command for this store, as advice shows it. */
-    private String command(String name, String arguments) {
-        return "'scoutfs tape " + name + " --store "
-                + ShownText.asArgument(job.store().location()) + " " + arguments + "'";
     }
 
     /**
@@ -267,7 +261,8 @@ public final class Repack {
             if (record.state() == State.LOST) {
                 return "is retired, since it was lost";
             }
-            return "is retired: take it out with " + command("export", label.barcode())
+            return "is retired: take it out with "
+                    + TapeStores.command("export", job.store().location(), label.barcode())
                     + (retire
                             ? ""
                             : ". It was " + record.state().name().toLowerCase(Locale.ROOT)

@@ -2,6 +2,7 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -38,6 +39,7 @@ import org.scoutfs.cli.output.Output;
 import org.scoutfs.cli.progress.ProgressOption;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
@@ -84,6 +86,9 @@ public final class StatusCommand extends ListingCommand {
     @Option(names = "--lines", description = "Print the lines for scripts, also on a terminal.")
     private boolean lines;
 
+    /** Why the volume could not say what a store lacks, by the location of the store. */
+    private final Map<String, String> backlogFailures = new LinkedHashMap<>();
+
     @Override
     protected void list(Output out) throws FsException, IOException {
         if (summary && (lines || isJson())) {
@@ -110,7 +115,7 @@ public final class StatusCommand extends ListingCommand {
         }
     }
 
-    private static ArchiveFigures figures(Volume volume, StoreSet stores) throws FsException {
+    private ArchiveFigures figures(Volume volume, StoreSet stores) throws FsException {
         DiskState disk = DiskState.of(volume);
         List<StoreFacts> own = new ArrayList<>();
         for (ArchiveStore store : stores.targets(volume)) {
@@ -118,10 +123,10 @@ public final class StatusCommand extends ListingCommand {
                 own.add(new StoreFacts(
                         store.location(),
                         ArchiveProgress.of(store, stores.clock()),
-                        ArchiveBacklog.of(volume, store),
+                        backlog(volume, store),
                         false,
                         disk));
-            } catch (FsException | IOException e) {
+            } catch (IOException e) {
                 // The other lines are of most use when something fails.
                 own.add(new StoreFacts(store.location(), null, null));
             }
@@ -130,11 +135,25 @@ public final class StatusCommand extends ListingCommand {
         return new ArchiveFigures(disk, own);
     }
 
+    /** Returns null if the volume fails, which says nothing against the store. */
+    private @Nullable ArchiveBacklog backlog(Volume volume, ArchiveStore store) throws IOException {
+        try {
+            return ArchiveBacklog.of(volume, store);
+        } catch (FsException e) {
+            backlogFailures.put(store.location(), Reason.of(e));
+            return null;
+        }
+    }
+
     private ArchiveSummary summary(Volume volume, StoreSet stores, ArchiveFigures figures, long nowSeconds)
             throws FsException, IOException {
         List<ArchiveSummary.Store> rows = new ArrayList<>();
         List<String> notes = new ArrayList<>();
-        List<Problem> problems = Problem.of(List.of(), figures.stores(), nowSeconds).stream()
+        List<Problem> problems = Stream.concat(
+                        backlogFailures.values().stream()
+                                .distinct()
+                                .map(reason -> Problem.backlogUnreadable(target.mountPath(), reason)),
+                        Problem.of(List.of(), figures.stores(), nowSeconds).stream())
                 .map(problem -> problem.forMount(target.mountPath()))
                 .toList();
         for (ArchiveStore store : stores.all()) {
@@ -206,6 +225,10 @@ public final class StatusCommand extends ListingCommand {
         figures.numbers().forEach(present::unsigned);
         if (!figures.obstacle().isEmpty()) {
             present.text("no_room", figures.obstacle());
+        }
+        String failure = backlogFailures.get(store.location());
+        if (failure != null) {
+            present.text("volume_problem", failure);
         }
         KnownStore known = stores.settings().store(store.id());
         if (known != null) {

@@ -148,7 +148,19 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 false,
                 where,
                 what + " could not be found out",
-                "try again, as root; 'scoutfs archive status' waits for the answer, or says what is in the way");
+                "run 'scoutfs archive status' as root: it waits for the answer, or says what is in the way");
+    }
+
+    /** Returns the warning for a volume that fails when it is asked for the files that are not archived. */
+    public static Problem backlogUnreadable(String mountPoint, String reason) {
+        return new Problem(
+                        Alert.ARCHIVE_STORE_DOWN.alertName(),
+                        false,
+                        mountPoint,
+                        "the volume cannot say which files are not archived",
+                        "correct that cause, which is not in the stores. If the volume's devices are lost, see"
+                                + " 'scoutfs archive restore'")
+                .withPrivateReason(reason);
     }
 
     /** Returns the warning for a volume that has lost a store, until an agent has searched all its files. */

@@ -106,7 +106,21 @@ class StoreLifeIT {
                         .err())
                 .contains("one within the other");
         assertThat(dir.resolve("other")).doesNotExist();
+        statusBlamesNoStoreForAMissingDevice();
         agent.stop();
+    }
+
+    private static void statusBlamesNoStoreForAMissingDevice() throws IOException {
+        Path away = Files.move(volume.meta(), dir.resolve("meta.away"));
+        try {
+            assertThat(succeed("status", "--summary"))
+                    .containsOnlyOnce("the volume cannot say which files are not archived")
+                    .contains(volume.meta().toString())
+                    .doesNotContain("cannot be reached");
+            assertThat(succeed("status", "--lines")).containsPattern("volume_problem: .*metadata device");
+        } finally {
+            Files.move(away, volume.meta());
+        }
     }
 
     @Test

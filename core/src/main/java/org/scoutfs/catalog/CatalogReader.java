@@ -30,7 +30,7 @@ final class CatalogReader implements CatalogSource.Visitor {
         void entry(CatalogEntries.Entry entry, boolean large) throws FsException, IOException;
     }
 
-    /** An inode that is taken apart when it is asked for: most are looked at in one pass only. */
+    /** An inode that is taken apart when it is asked for: the first pass needs only directories. */
     static final class Inode {
         private final byte[] encoded;
         private @Nullable CatalogInode decoded;

@@ -1,5 +1,6 @@
 package org.scoutfs.catalog;
 
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ final class CatalogSurvey implements CatalogReader.Files {
     }
 
     @Override
-    public void entry(CatalogEntries.Entry entry, boolean large) {
+    public void entry(CatalogEntries.Entry entry, boolean large) throws IOException {
         entries.addLink(ino, entry);
         if (large) {
             entries.addName(ino, entry);

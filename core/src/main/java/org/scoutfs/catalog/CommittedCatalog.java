@@ -89,6 +89,7 @@ public final class CommittedCatalog implements AutoCloseable {
     /** What an earlier super block led to, and the device did not have. */
     private final Set<BlockReference> outlived = new HashSet<>();
 
+    private final LargeDirectories directories = new LargeDirectories();
     private @Nullable Failure failure;
     private long repeats;
 
@@ -139,9 +140,15 @@ public final class CommittedCatalog implements AutoCloseable {
         return fsCache.fsid();
     }
 
+    /** Returns about how many inodes the volume has. Those that are only in log trees do not count. */
+    public long inodes() throws FsException {
+        return superBlock().inodeCount();
+    }
+
     /**
      * Gives the records of all inodes whose metadata have changed after a seq, in no order, and in the end the volume's
-     * own. The same record may come several times; the last one counts. Inodes without a name may be among them.
+     * own. The same record may come several times; the last one counts. Of a large directory that has only got new
+     * names, the earlier entries may be left out. Inodes without a name may be among them.
      *
      * @param afterSeq 0 for all inodes, else what the last read has returned. All are given, too, if the volume has not
      *     come so far
@@ -150,16 +157,32 @@ public final class CommittedCatalog implements AutoCloseable {
      * @throws IOException only from the visitor
      */
     public Progress read(long afterSeq, CatalogSource.Visitor visitor) throws FsException, IOException {
-        Progress progress = follow(afterSeq, visitor);
+        // A volume that was set back to an older state does not tell what is different now.
+        long seq = Long.compareUnsigned(afterSeq, superBlock().seq()) > 0 ? 0 : afterSeq;
+        return read(new ReadPlace(seq), seq, visitor);
+    }
+
+    /**
+     * Goes on with a read of all inodes that was cut off. It gives the inodes from a number on in the order of their
+     * numbers, each after its entries, and then those that have changed.
+     *
+     * @param seq a stable seq from before the first part was read
+     * @param firstIno 0 if nothing was read yet
+     */
+    public Progress readRest(long seq, long firstIno, CatalogSource.Visitor visitor) throws FsException, IOException {
+        return read(firstIno == 0 ? new ReadPlace(0) : new ReadPlace(seq, firstIno), 0, visitor);
+    }
+
+    private Progress read(ReadPlace place, long knownSeq, CatalogSource.Visitor visitor)
+            throws FsException, IOException {
+        directories.begin(knownSeq);
+        Progress progress = follow(place, visitor);
         device.flush();
         return progress;
     }
 
-    private Progress follow(long afterSeq, CatalogSource.Visitor visitor) throws FsException, IOException {
-        // A volume that was set back to an older state does not tell what is different now.
-        boolean setBack = Long.compareUnsigned(afterSeq, superBlock().seq()) > 0;
-        ReadPlace place = new ReadPlace(setBack ? 0 : afterSeq);
-        EntryReader entries = new EntryReader(visitor, mostRuns);
+    private Progress follow(ReadPlace place, CatalogSource.Visitor visitor) throws FsException, IOException {
+        EntryReader entries = new EntryReader(visitor, mostRuns, directories);
         int futile = 0;
         while (futile < commits) {
             long before = place.steps() + entries.given();

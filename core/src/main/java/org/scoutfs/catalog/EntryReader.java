@@ -3,6 +3,7 @@ package org.scoutfs.catalog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Dirent;
 import org.scoutfs.format.InodeItem;
@@ -20,6 +21,7 @@ final class EntryReader {
 
     private final CatalogSource.Visitor visitor;
     private final int mostRuns;
+    private final LargeDirectories directories;
 
     /** The directory that was begun last, and its meta_seq. */
     private long ino;
@@ -31,8 +33,15 @@ final class EntryReader {
     private long nextPos;
     private long given;
 
+    /** The form of it that the caller has, if only the entries behind those are given. */
+    private LargeDirectories.@Nullable Form former;
+
+    /** The length of the names that were given, and that {@link #former} lacks. */
+    private long newBytes;
+
     /** @param mostRuns of parts that one directory is said to have */
-    EntryReader(CatalogSource.Visitor visitor, int mostRuns) {
+    EntryReader(CatalogSource.Visitor visitor, int mostRuns, LargeDirectories directories) {
+        this.directories = directories;
         this.visitor = visitor;
         this.mostRuns = mostRuns;
         this.parts = noParts();
@@ -52,12 +61,36 @@ final class EntryReader {
         if (dir != ino || inode.metaSeq() != metaSeq) {
             ino = dir;
             metaSeq = inode.metaSeq();
-            parts = noParts();
-            nextPos = 0;
+            begin(directories.former(dir));
         }
         if (Long.compareUnsigned(inode.size(), LARGE) > 0) {
             items.loadChanges(dir);
         }
+        giveFrom(items, dir);
+        if (former != null && former.namesBytes() + newBytes != inode.size()) {
+            // It has lost a name, too.
+            begin(null);
+            items.seekInode(dir);
+            giveFrom(items, dir);
+        }
+        directories.remember(dir, inode, parts.runs());
+        return parts.runs();
+    }
+
+    private void begin(LargeDirectories.@Nullable Form form) throws FsException, IOException {
+        former = form;
+        newBytes = 0;
+        parts = noParts();
+        long firstPart = form == null ? 0 : CatalogEntries.part(form.nextPos());
+        nextPos = firstPart * CatalogEntries.POSITIONS;
+        for (CatalogInode.Run run : form == null ? List.<CatalogInode.Run>of() : form.parts()) {
+            if (run.first() < firstPart) {
+                parts.add(run.first(), Math.min(run.count(), firstPart - run.first()));
+            }
+        }
+    }
+
+    private void giveFrom(CommittedItems items, long dir) throws FsException, IOException {
         items.skipTo(Keys.readdir(dir, nextPos));
         List<CatalogEntries.Entry> entries = new ArrayList<>();
         long part = 0;
@@ -75,7 +108,6 @@ final class EntryReader {
         if (!entries.isEmpty()) {
             finish(part, entries);
         }
-        return parts.runs();
     }
 
     private static CatalogEntries.Entry entry(CommittedItems items) throws FsException {
@@ -90,6 +122,9 @@ final class EntryReader {
     private void finish(long part, List<CatalogEntries.Entry> entries) throws FsException, IOException {
         give(part, entries);
         parts.add(part, 1);
+        for (CatalogEntries.Entry entry : entries) {
+            newBytes += former != null && entry.pos() >= former.nextPos() ? entry.name().length : 0;
+        }
         nextPos = (part + 1) * CatalogEntries.POSITIONS;
         given++;
     }

@@ -27,6 +27,7 @@ final class ReadPlace {
     /** Whether all inodes are still to be read in the order of their numbers, and from which one on. */
     private boolean scanning;
 
+    private boolean resumed;
     private long nextIno;
     /** The super block that the first of them came from. */
     private @Nullable BlockHeader first;
@@ -40,6 +41,17 @@ final class ReadPlace {
         this.next = behind(afterSeq);
     }
 
+    /**
+     * The place of a read of everything that has given the inodes below {@code nextIno}, with their changes up to
+     * {@code seq}.
+     */
+    ReadPlace(long seq, long nextIno) {
+        this.scanning = true;
+        this.resumed = true;
+        this.nextIno = nextIno;
+        this.next = behind(seq);
+    }
+
     private static Key behind(long seq) {
         return seq == -1 ? Keys.metaSeqIndex(-1, -1) : Keys.metaSeqIndex(seq + 1, 0);
     }
@@ -47,7 +59,7 @@ final class ReadPlace {
     /** What comes from now on is of this commit. */
     void begin(Commit commit) {
         stableSeq = commit.stableSeq();
-        if (scanning && (first == null || nextIno == 0)) {
+        if (scanning && !resumed && (first == null || nextIno == 0)) {
             first = commit.superBlock().header();
             next = behind(stableSeq);
         }

@@ -16,9 +16,8 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.Restoration;
 
 /**
- * Writes what a catalog says into a volume, in one or several passes. Each writes the items of a range of inodes, in
- * their order, so that the volume's trees grow at their ends; and collects the entries that belong to the range of the
- * next one.
+ * Writes what a catalog says into a volume. It writes the items of the inodes in their order, so that the volume's
+ * trees grow at their ends.
  */
 final class RestoredInodes implements CatalogReader.Files {
     private static final int INODES_PER_REPORT = 8192;
@@ -30,13 +29,12 @@ final class RestoredInodes implements CatalogReader.Files {
     private final VolumeRestore.Contents contents;
     private final LongConsumer progress;
 
-    private SortedEntries entries = new SortedEntries(SortedEntries.Place.FIRST, 0);
-    private @Nullable SortedEntries following;
+    private final SortedEntries entries;
 
     /** The inode that came last. */
     private long ino;
 
-    /** What is written of it if it is a directory of this pass, else null. */
+    /** What is written of it if it is a directory, else null. */
     private @Nullable InodeItem directory;
 
     /** Of the entries that were written for {@link #directory}. */
@@ -48,27 +46,17 @@ final class RestoredInodes implements CatalogReader.Files {
     private @Nullable InodeItem root;
     private final List<SortedEntries.Found> absent = new ArrayList<>();
     private long inodes;
+    private long reported;
     private long names;
     private long emptied;
     private long leftOut;
 
     /** @param progress is told the number of inodes now and then */
-    RestoredInodes(Restoration volume, VolumeRestore.Contents contents, LongConsumer progress) {
+    RestoredInodes(Restoration volume, SortedEntries entries, VolumeRestore.Contents contents, LongConsumer progress) {
+        this.entries = entries;
         this.volume = volume;
         this.contents = contents;
         this.progress = progress;
-    }
-
-    /**
-     * Begins a pass.
-     *
-     * @param present sorted, says which inodes this pass is for
-     * @param next collects for the one after; null if this is the last
-     */
-    void begin(SortedEntries present, @Nullable SortedEntries next) {
-        entries = present;
-        following = next;
-        ino = 0;
     }
 
     @Override
@@ -80,22 +68,22 @@ final class RestoredInodes implements CatalogReader.Files {
     public void inode(long number, CatalogReader.Inode inode) throws FsException, IOException {
         endDirectory();
         noteAbsent(number - 1);
+        if (inodes >= reported + INODES_PER_REPORT) {
+            reported = inodes;
+            if (volume.completed(ino)) {
+                progress.accept(inodes);
+            }
+        }
         ino = number;
-        if (entries.covers(number, 0)) {
-            write(inode.get());
-        }
-        if (directory != null || entries.hasNext(number)) {
-            writeEntriesOf(inode.get().item().mode());
-        }
+        write(inode.get(), writeEntriesOf(inode.get().item().mode()));
     }
 
-    private void write(CatalogInode inode) throws FsException, IOException {
+    private void write(CatalogInode inode, int links) throws FsException, IOException {
         boolean isDirectory = Modes.isDirectory(inode.item().mode());
         InodeItem item = inode.item().copy();
         item.setFlags(item.flags() & InodeItem.FLAG_RETENTION);
         List<CatalogInode.Run> offline = List.of();
-        if (!isDirectory && entries.coversAll(ino)) {
-            int links = entries.countOf(ino);
+        if (!isDirectory) {
             if (links == 0) {
                 leftOut++;
                 return;
@@ -137,13 +125,10 @@ final class RestoredInodes implements CatalogReader.Files {
             lastPosition = 0;
         }
         inodes++;
-        if (inodes % INODES_PER_REPORT == 0) {
-            progress.accept(inodes);
-        }
     }
 
-    /** The items that this pass has of entries and that belong to the inode. */
-    private void writeEntriesOf(int mode) throws FsException {
+    /** Writes the items of entries that belong to the inode. Returns how many entries lead to it. */
+    private int writeEntriesOf(int mode) throws FsException, IOException {
         int links = 0;
         while (entries.hasNext(ino)) {
             SortedEntries.Found found = entries.next();
@@ -160,9 +145,10 @@ final class RestoredInodes implements CatalogReader.Files {
             links++;
         }
         int wanted = ino == VolumeLayout.ROOT_INO ? 0 : 1;
-        if (Modes.isDirectory(mode) && entries.coversAll(ino) && links != wanted) {
+        if (Modes.isDirectory(mode) && links != wanted) {
             throw new CorruptionException("it is a directory that " + links + " entries lead to, expected " + wanted);
         }
+        return links;
     }
 
     private static boolean isOfType(Dirent entry, int mode) {
@@ -171,13 +157,6 @@ final class RestoredInodes implements CatalogReader.Files {
 
     @Override
     public void entry(CatalogEntries.Entry entry, boolean large) throws FsException {
-        SortedEntries next = following;
-        if (next != null) {
-            next.addLink(ino, entry);
-            if (large) {
-                next.addName(ino, entry);
-            }
-        }
         if (directory == null) {
             return;
         }
@@ -215,7 +194,7 @@ final class RestoredInodes implements CatalogReader.Files {
     }
 
     /** Entries of inodes up to a number that no record came for. */
-    private void noteAbsent(long last) throws FsException {
+    private void noteAbsent(long last) throws FsException, IOException {
         while (entries.hasNext(last)) {
             SortedEntries.Found found = entries.next();
             absent.add(found);
@@ -228,18 +207,14 @@ final class RestoredInodes implements CatalogReader.Files {
     }
 
     /** The catalog has been read to its end. */
-    void endPass() throws FsException {
+    VolumeRestore.Result finish() throws FsException, IOException {
         endDirectory();
         noteAbsent(-1L);
-        entries.clear();
-    }
-
-    /** After the last pass. */
-    VolumeRestore.Result finish() throws FsException {
         InodeItem item = root;
         if (item == null) {
             throw new CorruptionException("a catalog has no root directory, inode 1");
         }
+        volume.endResumable();
         volume.root(item);
         for (SortedEntries.Found found : absent) {
             volume.remove(found.dir(), found.entry(), found.entry().type() == DirentType.DIRECTORY.code());

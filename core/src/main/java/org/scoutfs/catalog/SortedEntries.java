@@ -1,18 +1,22 @@
 package org.scoutfs.catalog;
 
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.format.Dirent;
 import org.scoutfs.format.Hashes;
 import org.scoutfs.format.Le;
 
 /**
- * Directory entries in another order than that of a catalog: by the inode that an item of theirs belongs to. Holds
- * those from one place on, as many as fit into some memory. What comes behind {@link #end} is for the next one, which
- * takes another pass over the catalog.
+ * Directory entries in another order than that of a catalog: by the inode that an item of theirs belongs to. Those that
+ * do not fit into some memory go to a temporary file, as sorted runs.
  *
  * <p>First {@link #addLink} and {@link #addName} in any order, then {@link #sort}, then from the front on
  * {@link #next}.
@@ -20,23 +24,10 @@ import org.scoutfs.format.Le;
  * <pre>
  * a record, in chunks of a megabyte, little-endian, from a multiple of 8 on:
  *   position u64 @0   inode or directory u64 @8   type u8 @16   length of the name u8 @17   1 if found by name u8 @18   name @19
+ * in a run, it follows its inode u64 and the directory of a link or the hash of a name u64
  * </pre>
  */
-final class SortedEntries {
-    /**
-     * A place among them; both parts unsigned.
-     *
-     * @param ino whose item it is
-     * @param second the directory of a link, the hash of a name; 0 is the place of the inode itself
-     */
-    record Place(long ino, long second) {
-        static final Place FIRST = new Place(0, 0);
-
-        boolean isBehind(long otherIno, long otherSecond) {
-            return compare(otherIno, otherSecond, ino, second) < 0;
-        }
-    }
-
+final class SortedEntries implements AutoCloseable {
     private static final int CHUNK_SHIFT = 20;
     private static final int CHUNK_BYTES = 1 << CHUNK_SHIFT;
     private static final int UNIT_SHIFT = 3;
@@ -47,9 +38,14 @@ final class SortedEntries {
 
     private static final int FIRST_ROOM = 1024;
 
-    private final Place from;
-    private long limitBytes;
-    private @Nullable Place end;
+    private static final int BUFFER_BYTES = 32 << 10;
+    private static final int MAX_RUN_RECORD = 2 * Long.BYTES + HEADER + 255;
+
+    private final long limitBytes;
+    private @Nullable TemporaryFile file;
+    private long fileBytes;
+    private final List<Long> runEnds = new ArrayList<>();
+    private final PriorityQueue<Run> runs = new PriorityQueue<>();
 
     private long[] inos = new long[FIRST_ROOM];
     private long[] seconds = new long[FIRST_ROOM];
@@ -60,11 +56,9 @@ final class SortedEntries {
     private long recordBytes;
 
     private int[] order = new int[0];
-    private int at;
 
-    /** @param limitBytes of memory, roughly; more only for what cannot be told apart by its place */
-    SortedEntries(Place from, long limitBytes) {
-        this.from = from;
+    /** @param limitBytes of memory, roughly */
+    SortedEntries(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
@@ -73,38 +67,17 @@ final class SortedEntries {
         return byIno != 0 ? byIno : Long.compareUnsigned(second, otherSecond);
     }
 
-    /** Where the next one has to begin; null if there is nothing behind this. */
-    @Nullable
-    Place end() {
-        return end;
-    }
-
-    boolean covers(long ino, long second) {
-        Place limit = end;
-        return !from.isBehind(ino, second) && (limit == null || limit.isBehind(ino, second));
-    }
-
-    /** Whether all that belongs to an inode is here. */
-    boolean coversAll(long ino) {
-        return covers(ino, 0) && covers(ino, -1L);
-    }
-
     /** What the inode of an entry keeps of it. */
-    void addLink(long dir, CatalogEntries.Entry entry) {
-        if (covers(entry.ino(), dir)) {
-            add(entry.ino(), dir, entry, dir, false);
-        }
+    void addLink(long dir, CatalogEntries.Entry entry) throws IOException {
+        add(entry.ino(), dir, entry, dir, false);
     }
 
     /** What a directory finds an entry by. */
-    void addName(long dir, CatalogEntries.Entry entry) {
-        long hash = Hashes.direntHash(entry.name());
-        if (covers(dir, hash)) {
-            add(dir, hash, entry, entry.ino(), true);
-        }
+    void addName(long dir, CatalogEntries.Entry entry) throws IOException {
+        add(dir, Hashes.direntHash(entry.name()), entry, entry.ino(), true);
     }
 
-    private void add(long ino, long second, CatalogEntries.Entry entry, long other, boolean name) {
+    private void add(long ino, long second, CatalogEntries.Entry entry, long other, boolean name) throws IOException {
         int length = HEADER + entry.name().length;
         int record = room(length);
         MemorySegment chunk = chunks.getLast();
@@ -117,7 +90,7 @@ final class SortedEntries {
         Le.putBytes(chunk, off + HEADER, entry.name());
         put(ino, second, record);
         if (usedBytes() > limitBytes) {
-            shrink();
+            spill();
         }
     }
 
@@ -158,36 +131,33 @@ final class SortedEntries {
         return (long) count * BYTES_EACH + recordBytes;
     }
 
-    /** Leaves the rear half to the next one. */
-    private void shrink() {
-        sort();
-        int keep = count / 2;
-        while (keep < count && compareSorted(keep, 0) == 0) {
-            keep++;
+    private void spill() throws IOException {
+        TemporaryFile to = file == null ? new TemporaryFile() : file;
+        file = to;
+        ByteBuffer run = takeSorted();
+        fileBytes += run.remaining();
+        to.write(run);
+        runEnds.add(fileBytes);
+    }
+
+    /** Empties the memory into the bytes of a run. */
+    private ByteBuffer takeSorted() {
+        order = new int[count];
+        Arrays.setAll(order, i -> i);
+        sort(new int[count], 0, count);
+        byte[] bytes = new byte[Math.toIntExact(recordBytes + 2L * Long.BYTES * count)];
+        MemorySegment run = MemorySegment.ofArray(bytes);
+        int at = 0;
+        for (int i : order) {
+            MemorySegment chunk = chunk(records[i]);
+            int length = HEADER + Le.u8(chunk, offset(records[i]) + 17);
+            Le.put64(run, at, inos[i]);
+            Le.put64(run, at + Long.BYTES, seconds[i]);
+            MemorySegment.copy(chunk, offset(records[i]), run, at + 2L * Long.BYTES, length);
+            at += 2 * Long.BYTES + length;
         }
-        if (keep == count) {
-            limitBytes *= 2;
-            return;
-        }
-        while (compareSorted(keep - 1, keep) == 0) {
-            keep--;
-        }
-        end = new Place(inos[order[keep]], seconds[order[keep]]);
-        long[] oldInos = inos;
-        long[] oldSeconds = seconds;
-        int[] oldRecords = records;
-        List<MemorySegment> oldChunks = chunks;
-        int[] oldOrder = order;
         clear();
-        for (int i = 0; i < keep; i++) {
-            int old = oldOrder[i];
-            MemorySegment chunk = oldChunks.get(oldRecords[old] >>> (CHUNK_SHIFT - UNIT_SHIFT));
-            long off = offset(oldRecords[old]);
-            int length = HEADER + Le.u8(chunk, off + 17);
-            int record = room(length);
-            MemorySegment.copy(chunk, off, chunks.getLast(), offset(record), length);
-            put(oldInos[old], oldSeconds[old], record);
-        }
+        return ByteBuffer.wrap(bytes, 0, at);
     }
 
     private int compareSorted(int i, int j) {
@@ -197,13 +167,19 @@ final class SortedEntries {
     // ---- sorting
 
     /** Puts all in order, and begins at the front. */
-    void sort() {
-        order = new int[count];
-        for (int i = 0; i < count; i++) {
-            order[i] = i;
+    void sort() throws IOException {
+        long start = 0;
+        for (long end : runEnds) {
+            enqueue(new Run(start, end, ByteBuffer.allocate(BUFFER_BYTES).limit(0)));
+            start = end;
         }
-        sort(new int[count], 0, count);
-        at = 0;
+        enqueue(new Run(start, start, takeSorted()));
+    }
+
+    private void enqueue(Run run) throws IOException {
+        if (run.advance()) {
+            runs.add(run);
+        }
     }
 
     private void sort(int[] spare, int first, int behind) {
@@ -232,8 +208,7 @@ final class SortedEntries {
         }
     }
 
-    /** Gives the memory back. */
-    void clear() {
+    private void clear() {
         inos = new long[FIRST_ROOM];
         seconds = new long[FIRST_ROOM];
         records = new int[FIRST_ROOM];
@@ -242,7 +217,6 @@ final class SortedEntries {
         recordBytes = 0;
         count = 0;
         order = new int[0];
-        at = 0;
     }
 
     // ---- reading in order
@@ -257,27 +231,70 @@ final class SortedEntries {
 
     /** Whether there is another one, of an inode with a number up to {@code ino}. */
     boolean hasNext(long ino) {
-        return at < count && Long.compareUnsigned(inos[order[at]], ino) <= 0;
+        return !runs.isEmpty() && Long.compareUnsigned(runs.element().ino, ino) <= 0;
     }
 
-    /** How many of those that come next are of one inode. */
-    int countOf(long ino) {
-        int behind = at;
-        while (behind < count && inos[order[behind]] == ino) {
-            behind++;
+    Found next() throws IOException {
+        Run run = runs.remove();
+        Found found = run.take();
+        enqueue(run);
+        return found;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (file != null) {
+            file.close();
         }
-        return behind - at;
     }
 
-    Found next() {
-        int i = order[at++];
-        MemorySegment chunk = chunk(records[i]);
-        long off = offset(records[i]);
-        boolean byName = Le.u8(chunk, off + 18) != 0;
-        long other = Le.u64(chunk, off + 8);
-        byte[] name = Le.bytes(chunk, off + HEADER, Le.u8(chunk, off + 17));
-        long hash = byName ? seconds[i] : Hashes.direntHash(name);
-        Dirent entry = new Dirent(byName ? other : inos[i], hash, Le.u64(chunk, off), Le.u8(chunk, off + 16), name);
-        return new Found(byName ? inos[i] : other, entry, byName);
+    /** A place in a sorted run. Entries with the same keys keep the order in which they were added. */
+    private final class Run implements Comparable<Run> {
+        private final long start;
+        private final long end;
+        private final ByteBuffer buffer;
+        private long position;
+        private long ino;
+        private long second;
+
+        Run(long start, long end, ByteBuffer buffer) {
+            this.start = start;
+            this.end = end;
+            this.buffer = buffer.order(ByteOrder.LITTLE_ENDIAN);
+            this.position = start;
+        }
+
+        /** Reads the keys of the next entry. Returns false at the end. */
+        boolean advance() throws IOException {
+            if (buffer.remaining() < MAX_RUN_RECORD && position < end) {
+                int more = (int) Math.min(buffer.compact().remaining(), end - position);
+                Objects.requireNonNull(file).read(position, buffer.limit(buffer.position() + more));
+                position += more;
+                buffer.flip();
+            }
+            if (!buffer.hasRemaining()) {
+                return false;
+            }
+            ino = buffer.getLong();
+            second = buffer.getLong();
+            return true;
+        }
+
+        Found take() {
+            long pos = buffer.getLong();
+            long other = buffer.getLong();
+            int type = Byte.toUnsignedInt(buffer.get());
+            byte[] name = new byte[Byte.toUnsignedInt(buffer.get())];
+            boolean byName = buffer.get() != 0;
+            buffer.get(name);
+            Dirent entry = new Dirent(byName ? other : ino, byName ? second : Hashes.direntHash(name), pos, type, name);
+            return new Found(byName ? ino : other, entry, byName);
+        }
+
+        @Override
+        public int compareTo(Run other) {
+            int byKeys = compare(ino, second, other.ino, other.second);
+            return byKeys != 0 ? byKeys : Long.compare(start, other.start);
+        }
     }
 }

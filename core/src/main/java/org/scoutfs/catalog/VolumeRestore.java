@@ -1,6 +1,8 @@
 package org.scoutfs.catalog;
 
 import java.io.IOException;
+import java.util.Objects;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -12,10 +14,10 @@ import org.scoutfs.fs.Restoration;
  * files are offline: an archive agent brings them back when they are read.
  *
  * <p>The volume must be empty, and nobody else may use it before {@link #run} has returned. If it fails or is cut off,
- * the volume is of no use: make it anew.
+ * the volume is of no use until {@link #resume} has completed it.
  *
- * <p>Reads the catalog at least twice: an inode's own items name the directories that it is in, which may come behind
- * it. Each pass keeps as many of those as fit into an eighth of the heap.
+ * <p>Reads the catalog twice: an inode's own items name the directories that it is in, which may come behind it. The
+ * first pass sorts those, in a temporary file of about 35 bytes and its name for each entry.
  */
 public final class VolumeRestore {
     /** Says what contents a regular file gets; the caller knows which version is in the store. */
@@ -52,8 +54,7 @@ public final class VolumeRestore {
      */
     public record Result(long inodes, long entries, long emptied, long leftOut) {}
 
-    private static final int HEAP_PART = 8;
-    private static final long MAX_ENTRIES_BYTES = 2L << 30;
+    private static final long ENTRIES_BYTES = 16 << 20;
 
     /**
      * The names of a larger directory are sorted by their hashes before they are written, or each transaction would
@@ -70,13 +71,7 @@ public final class VolumeRestore {
 
     /** @param volume that was mounted for this */
     public VolumeRestore(FileSystem volume, CatalogSource source, Contents contents, Progress progress) {
-        this(
-                volume,
-                source,
-                contents,
-                progress,
-                Math.min(MAX_ENTRIES_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PART),
-                LARGE_DIRECTORY_BYTES);
+        this(volume, source, contents, progress, ENTRIES_BYTES, LARGE_DIRECTORY_BYTES);
     }
 
     /**
@@ -108,18 +103,44 @@ public final class VolumeRestore {
      * @throws IOException if the catalog cannot be read
      */
     public Result run() throws FsException, IOException {
-        try (Restoration restoration = volume.restoration()) {
-            restoration.requireNew();
-            SortedEntries entries = new SortedEntries(SortedEntries.Place.FIRST, entriesBytes);
-            CatalogSurvey survey = new CatalogSurvey(entries, progress);
-            source.forEach(new CatalogReader(survey, largeBytes));
-            survey.check(restoration.formatVersion());
-            restoration.reserve(restoration.firstUnusedIno(survey.nextIno()));
-            RestoredInodes inodes =
-                    new RestoredInodes(restoration, contents, done -> progress.at(done, survey.inodes()));
-            for (SortedEntries present = entries; present != null; ) {
-                present = writePass(restoration, inodes, present);
+        return Objects.requireNonNull(restore(false));
+    }
+
+    /**
+     * Goes on with a restore that was cut off. It reads all of the catalog again, and writes only what is missing.
+     *
+     * @return null if the volume has no unfinished restore of exactly these records; it is then unchanged
+     */
+    public @Nullable Result resume() throws FsException, IOException {
+        return restore(true);
+    }
+
+    private @Nullable Result restore(boolean resumes) throws FsException, IOException {
+        try (Restoration restoration = volume.restoration();
+                SortedEntries entries = new SortedEntries(entriesBytes)) {
+            if (!resumes) {
+                restoration.requireNew();
+            } else if (!restoration.isUnfinished()) {
+                return null;
             }
+            CatalogSurvey survey = new CatalogSurvey(entries, progress);
+            long fingerprint = survey(new CatalogReader(survey, largeBytes));
+            survey.check(restoration.formatVersion());
+            if (!resumes) {
+                restoration.reserve(restoration.firstUnusedIno(survey.nextIno()));
+                restoration.beginResumable(fingerprint);
+            } else if (!restoration.resume(fingerprint)) {
+                return null;
+            }
+            entries.sort();
+            RestoredInodes inodes =
+                    new RestoredInodes(restoration, entries, contents, done -> progress.at(done, survey.inodes()));
+            CatalogReader reader = new CatalogReader(inodes, largeBytes);
+            source.forEach(record -> {
+                reader.record(record);
+                // The next one may be far away.
+                restoration.pause();
+            });
             Result result = inodes.finish();
             restoration.quotaRules(survey.quotaRules());
             restoration.finish();
@@ -127,20 +148,15 @@ public final class VolumeRestore {
         }
     }
 
-    /** Writes the inodes that the entries are for; returns the entries of the next pass, null after the last. */
-    private @Nullable SortedEntries writePass(Restoration restoration, RestoredInodes inodes, SortedEntries entries)
-            throws FsException, IOException {
-        entries.sort();
-        SortedEntries.Place end = entries.end();
-        SortedEntries following = end == null ? null : new SortedEntries(end, entriesBytes);
-        inodes.begin(entries, following);
-        CatalogReader reader = new CatalogReader(inodes, largeBytes);
+    /** Reads the catalog for the first time. Returns a number that differs for other records. */
+    private long survey(CatalogReader reader) throws FsException, IOException {
+        CRC32C crc = new CRC32C();
+        long[] keys = {largeBytes};
         source.forEach(record -> {
+            crc.update(record.value());
+            keys[0] = (keys[0] * 31 + record.ino()) * 31 + record.part();
             reader.record(record);
-            // The next one may be far away.
-            restoration.pause();
         });
-        inodes.endPass();
-        return following;
+        return keys[0] << Integer.SIZE | crc.getValue();
     }
 }

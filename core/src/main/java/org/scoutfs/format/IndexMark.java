@@ -13,11 +13,14 @@ public record IndexMark(Kind kind, long high, long low) {
     /** The second number of the stage request for a program that waits. It sorts before the user's other requests. */
     public static final long AWAITED = 0;
 
+    /** The second number of the release request for a file that is staged only to be copied into a store. */
+    public static final long FOR_COPY = 1;
+
     /** The indexes, and what their numbers are. */
     public enum Kind {
         /** A user has asked for the contents: user id, and the Unix time at which they were archived. */
         STAGE(240),
-        /** A user has asked for the release: user id, and 0. */
+        /** A user has asked for the release: user id, and 0 or {@link IndexMark#FOR_COPY}. */
         RELEASE(241),
         /** It stays online: until this Unix time, for this user id. */
         PIN(242),

@@ -4,14 +4,18 @@ import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.BtreeBlock;
 import org.scoutfs.format.DataExtentValue;
 import org.scoutfs.format.Dirent;
+import org.scoutfs.format.Hashes;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Key;
 import org.scoutfs.format.Keys;
+import org.scoutfs.format.Le;
 import org.scoutfs.format.Limits;
 import org.scoutfs.format.QuotaRule;
 import org.scoutfs.format.Timespec;
@@ -27,8 +31,9 @@ import org.scoutfs.trans.Hold;
  * The caller says everything: nothing is checked but that no item is there yet, and nothing follows from an entry for
  * the inodes that it joins.
  *
- * <p>Nobody else uses the volume meanwhile. One that was not finished is of no use. Inodes should come in the order of
- * their numbers: each change of the lock group costs a little. Belongs to one thread.
+ * <p>Nobody else uses the volume meanwhile. One that was not finished is of no use, but the same calls can be
+ * {@linkplain #resume repeated}: each is atomic, and a commit has all calls up to some point. Inodes should come in the
+ * order of their numbers: each change of the lock group costs a little. Belongs to one thread.
  */
 public final class Restoration implements AutoCloseable {
     private static final byte[] NO_VALUE = new byte[0];
@@ -42,6 +47,12 @@ public final class Restoration implements AutoCloseable {
     /** Half of the numbers that a FUSE mount can use. */
     private static final long MAX_SKIPPED_INO = 1L << 47;
 
+    /**
+     * The item that an unfinished volume has: a fingerprint of the calls, and the last complete inode. The root is no
+     * link, so nothing else has this key.
+     */
+    private static final Key UNFINISHED = Keys.symlink(VolumeLayout.ROOT_INO, 0);
+
     private final FsContext fs;
     private final ItemCache items;
     private final ExtendedAttributes xattrs;
@@ -50,6 +61,13 @@ public final class Restoration implements AutoCloseable {
     private final GroupHold locks;
     private final byte[] encodedItem;
     private final byte[] offline = new byte[DataExtentValue.SIZE];
+    private long fingerprint;
+
+    /** The inodes up to this one were complete before this restoration began. */
+    private long completeIno;
+
+    /** Whether all calls so far were made before. */
+    private boolean repeating;
 
     Restoration(FsContext fs, ExtendedAttributes xattrs, SymlinkTargets symlinks, QuotaCheck quota) {
         this.fs = fs;
@@ -126,6 +144,73 @@ public final class Restoration implements AutoCloseable {
         }
     }
 
+    /** Notes which calls follow, so that they can be repeated. */
+    public void beginResumable(long ofCalls) throws FsException {
+        fingerprint = ofCalls;
+        create(UNFINISHED, unfinished(0), locks.at(VolumeLayout.ROOT_INO));
+    }
+
+    public boolean isUnfinished() throws FsException {
+        return readUnfinished() != null;
+    }
+
+    /**
+     * Lets the calls that follow skip what an earlier restoration has written. Returns false unless that one had this
+     * fingerprint.
+     */
+    public boolean resume(long ofCalls) throws FsException {
+        byte[] note = readUnfinished();
+        if (note == null || Le.u64(MemorySegment.ofArray(note), 0) != ofCalls) {
+            return false;
+        }
+        fingerprint = ofCalls;
+        completeIno = Le.u64(MemorySegment.ofArray(note), Long.BYTES);
+        repeating = true;
+        return true;
+    }
+
+    /** Notes that all inodes up to a number are complete. Returns false if they were before. */
+    public boolean completed(long ino) throws FsException {
+        if (wasComplete(ino)) {
+            return false;
+        }
+        items.update(UNFINISHED, unfinished(ino), locks.at(VolumeLayout.ROOT_INO));
+        return true;
+    }
+
+    /** To be called before {@link #root}, {@link #remove} and {@link #quotaRules}, which cannot be repeated. */
+    public void endResumable() throws FsException {
+        items.delete(UNFINISHED, locks.at(VolumeLayout.ROOT_INO));
+    }
+
+    private byte @Nullable [] readUnfinished() throws FsException {
+        try (locks) {
+            return items.lookup(UNFINISHED, locks.at(VolumeLayout.ROOT_INO));
+        }
+    }
+
+    private byte[] unfinished(long ino) {
+        byte[] note = new byte[2 * Long.BYTES];
+        Le.putLongs(MemorySegment.ofArray(note), 0, new long[] {fingerprint, ino});
+        return note;
+    }
+
+    private boolean wasComplete(long ino) {
+        return Long.compareUnsigned(ino, completeIno) <= 0;
+    }
+
+    /** Whether an earlier restoration has made the call that writes this item. */
+    private boolean wasWritten(long ino, Key key) throws FsException {
+        repeating = repeating && (wasComplete(ino) || items.lookup(key, locks.at(ino)) != null);
+        return repeating;
+    }
+
+    private void create(long ino, Key key, byte[] value) throws FsException {
+        if (!wasWritten(ino, key)) {
+            create(key, value, locks.at(ino));
+        }
+    }
+
     private static FsException notNew(String why) {
         return new FsException(
                 Errno.ENOTEMPTY,
@@ -134,6 +219,9 @@ public final class Restoration implements AutoCloseable {
 
     /** Writes the item of an inode, with the seq of now. The item of the root is changed by {@link #root} instead. */
     public void inode(long ino, InodeItem item) throws FsException {
+        if (wasWritten(ino, Keys.inode(ino))) {
+            return;
+        }
         ClusterLock group = locks.at(ino);
         long seq = locks.seq();
         item.setMetaSeq(seq);
@@ -163,13 +251,23 @@ public final class Restoration implements AutoCloseable {
 
     /** Writes the item of an inode that {@link #inode} has written, with other contents. */
     public void correct(long ino, InodeItem item) throws FsException {
+        if (wasComplete(ino)) {
+            return;
+        }
         ClusterLock group = locks.at(ino);
+        byte[] stored = Objects.requireNonNull(items.lookup(Keys.inode(ino), group));
+        InodeItem written = InodeItem.read(MemorySegment.ofArray(stored), 0, stored.length);
+        item.setMetaSeq(written.metaSeq());
+        item.setDataSeq(written.dataSeq());
         items.update(Keys.inode(ino), encode(item), group);
         locks.wrote(BtreeBlock.itemBytes(encodedItem.length));
     }
 
     /** Adds an attribute with all that its tags entail. */
     public void xattr(long ino, long id, byte[] name, byte[] value) throws FsException {
+        if (repeating && wasWritten(ino, Keys.xattr(ino, Hashes.xattrNameHash(name), id, 0))) {
+            return;
+        }
         ClusterLock group = locks.at(ino);
         LockRange zone = xattrs.zone(name);
         xattrs.restore(ino, id, name, value, zone == null ? null : locks.zone(zone), group);
@@ -179,28 +277,31 @@ public final class Restoration implements AutoCloseable {
     /** Writes where a symbolic link leads. */
     public void target(long ino, byte[] target) throws FsException {
         SymlinkTargets.check(target);
+        if (wasWritten(ino, Keys.symlink(ino, 0))) {
+            return;
+        }
         symlinks.create(ino, target, locks.at(ino));
         locks.wrote(BtreeBlock.itemBytes(target.length));
     }
 
     /** Blocks of a regular file are offline; neither they nor their neighbours were named before. */
     public void offline(long ino, long first, long count) throws FsException {
-        create(Keys.dataExtent(ino, first + count - 1, count), offline, locks.at(ino));
+        create(ino, Keys.dataExtent(ino, first + count - 1, count), offline);
     }
 
     /** Makes an entry findable by its name. */
     public void named(long dir, Dirent entry) throws FsException {
-        create(Keys.dirent(dir, entry.hash(), entry.pos()), encode(entry), locks.at(dir));
+        create(dir, Keys.dirent(dir, entry.hash(), entry.pos()), encode(entry));
     }
 
     /** Puts an entry into the listing of its directory. */
     public void listed(long dir, Dirent entry) throws FsException {
-        create(Keys.readdir(dir, entry.pos()), encode(entry), locks.at(dir));
+        create(dir, Keys.readdir(dir, entry.pos()), encode(entry));
     }
 
     /** Lets the inode that an entry names know of it. */
     public void linked(long dir, Dirent entry) throws FsException {
-        create(Keys.backref(entry.ino(), dir, entry.pos()), encode(entry), locks.at(entry.ino()));
+        create(entry.ino(), Keys.backref(entry.ino(), dir, entry.pos()), encode(entry));
     }
 
     private static byte[] encode(Dirent entry) {

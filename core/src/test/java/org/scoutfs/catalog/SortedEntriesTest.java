@@ -2,6 +2,7 @@ package org.scoutfs.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +42,9 @@ class SortedEntriesTest {
                         new String(entry.name(), StandardCharsets.UTF_8));
     }
 
-    /** All passes together give everything once and in order, however little fits into one. */
+    /** Everything comes once and in order, however little fits into memory. */
     @Test
-    void severalPassesGiveWhatOneWould() {
+    void runsInAFileGiveWhatMemoryWould() throws IOException {
         List<Placed> all = entries(1500);
         List<String> expected = new ArrayList<>();
         for (Placed placed : all) {
@@ -54,25 +55,19 @@ class SortedEntriesTest {
         expected.sort(null);
         for (long bytes : new long[] {1000, 20_000, 100_000, 1L << 30}) {
             List<String> found = new ArrayList<>();
-            SortedEntries.Place from = SortedEntries.Place.FIRST;
-            int passes = 0;
-            while (from != null) {
-                SortedEntries entries = new SortedEntries(from, bytes);
+            try (SortedEntries entries = new SortedEntries(bytes)) {
                 for (Placed placed : all) {
                     entries.addLink(placed.dir, placed.entry);
                     entries.addName(placed.dir, placed.entry);
                 }
                 entries.sort();
                 take(entries, found);
-                from = entries.end();
-                passes++;
             }
             assertThat(found).isEqualTo(expected);
-            assertThat(passes == 1).isEqualTo(bytes > 1 << 20);
         }
     }
 
-    private static void take(SortedEntries entries, List<String> into) {
+    private static void take(SortedEntries entries, List<String> into) throws IOException {
         List<String> same = new ArrayList<>();
         while (entries.hasNext(-1L)) {
             SortedEntries.Found found = entries.next();

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.fs.FsErrors.assertFails;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -111,7 +113,7 @@ class VolumeRestoreTest {
         assertThat(found.rules).isEqualTo(expected.rules);
     }
 
-    /** Entries of all directories are sorted in many passes, and those of most directories by name, too. */
+    /** Entries of all directories are sorted in many runs, and those of most directories by name, too. */
     @Test
     void littleMemoryIsEnough() throws Exception {
         MountedCatalog catalog = randomCatalog(2, 600);
@@ -213,6 +215,51 @@ class VolumeRestoreTest {
         try (Volume volume = new Volume(1)) {
             VolumeRestore restore = new VolumeRestore(volume.files(), catalog, ALL, QUIET);
             volume.cluster.run(() -> assertFails(Errno.EOPNOTSUPP, restore::run));
+        }
+    }
+
+    /** Some restores end between two records, others between the links of a file and its inode. */
+    @Test
+    void aRestoreThatIsCutOffGoesOnWhereItStopped() throws Exception {
+        MountedCatalog catalog = randomCatalog(2, 600);
+        MountedCatalog other = randomCatalog(2, 20);
+        List<Long> inos = List.copyOf(catalog.inodes.keySet());
+        try (Volume volume = new Volume(2)) {
+            volume.cluster.run(() -> assertThat(new VolumeRestore(volume.files(), catalog, ALL, QUIET).resume())
+                    .isNull());
+            for (int round = 1; round < 8; round++) {
+                boolean resumes = round > 1;
+                boolean withinFile = round % 2 == 0;
+                long end = inos.get(inos.size() * round / 10);
+                int[] passes = {0};
+                CatalogSource cut = visitor -> {
+                    boolean writes = ++passes[0] == 2;
+                    catalog.forEach(record -> {
+                        if (writes && !withinFile && record.ino() >= end && record.kind() == CatalogRecord.Kind.ENTRIES
+                                || writes && record.ino() == inos.getLast()) {
+                            throw new IOException("cut off");
+                        }
+                        visitor.record(record);
+                    });
+                };
+                VolumeRestore.Contents contents = (ino, inode) -> {
+                    if (withinFile && ino >= end) {
+                        throw new IOException("cut off");
+                    }
+                    return ALL.of(ino, inode);
+                };
+                VolumeRestore restore = new VolumeRestore(volume.files(), cut, contents, QUIET, 10_000, 100);
+                volume.cluster.run(() -> assertThatThrownBy(resumes ? restore::resume : restore::run)
+                        .hasMessage("cut off"));
+            }
+            volume.cluster.run(
+                    () -> assertThat(new VolumeRestore(volume.files(), other, ALL, QUIET, 10_000, 100).resume())
+                            .isNull());
+            VolumeRestore.Result result = volume.call(() -> Objects.requireNonNull(
+                    new VolumeRestore(volume.files(), catalog, ALL, QUIET, 1 << 20, 100).resume()));
+            assertThat(result.inodes()).isEqualTo(inos.size());
+            assertSame(catalog, volume.catalog());
+            volume.checkAtRest();
         }
     }
 

@@ -67,6 +67,17 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
         return catalog.read(afterSeq, visitor);
     }
 
+    /** See {@link CommittedCatalog#inodes}. */
+    public long inodes() throws FsException {
+        return catalog.inodes();
+    }
+
+    /** See {@link CommittedCatalog#readRest}. */
+    public CommittedCatalog.Progress readRest(long seq, long firstIno, CatalogSource.Visitor visitor)
+            throws FsException, IOException {
+        return catalog.readRest(seq, firstIno, visitor);
+    }
+
     /**
      * Returns up to {@code limit} inodes in the order of their last change of any kind, from {@code first} on, as of
      * the last commit.

@@ -1,6 +1,10 @@
 package org.scoutfs.archive.volume;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.cli.ioctl.FileCalls;
@@ -56,6 +60,22 @@ public interface VolumeIndexes {
      * name are left out.
      */
     List<FileFacts> facts(List<Long> inos, boolean withLinks, Failed failed) throws FsException;
+
+    /** Returns all directories above some inodes, up to the root. An inode without a name has none. */
+    default Set<Long> directoriesAbove(Collection<Long> inos) throws FsException {
+        Set<Long> above = new HashSet<>();
+        for (List<Long> level = List.copyOf(inos); !level.isEmpty(); ) {
+            List<Long> next = new ArrayList<>();
+            for (FileFacts file : facts(level, true, Failed.THROW)) {
+                file.links().stream()
+                        .map(FileFacts.Link::directory)
+                        .filter(above::add)
+                        .forEach(next::add);
+            }
+            level = next;
+        }
+        return above;
+    }
 
     /** Applies changes of attributes in order, without making them durable. Inodes without a name are skipped. */
     void change(List<AttributeChange> changes, Failed failed) throws FsException;

@@ -121,6 +121,13 @@ public final class AgentLog {
         }
     }
 
+    /** Writes a line of progress to standard error, unless a terminal shows it. */
+    void logProgress(String text) {
+        if (!terminal) {
+            print(err, text);
+        }
+    }
+
     synchronized void clearProgress() {
         live.clear();
     }

@@ -199,6 +199,16 @@ public interface ObjectStorage extends AutoCloseable {
      */
     void forEach(String prefix, Visitor visitor) throws IOException;
 
+    /** Lists objects like {@link #forEach}, but only those whose names sort after a name. */
+    default void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
+        forEach(prefix, object -> object.name().compareTo(after) <= 0 || visitor.visit(object));
+    }
+
+    /** Returns the link on which a caller may make several small reads at once. */
+    default StoreLink readLink() {
+        return StoreLink.serial();
+    }
+
     /** Removes objects. An object that does not exist is not an error. */
     void delete(Collection<String> names) throws IOException;
 

@@ -120,14 +120,29 @@ record CountedStorage(
     /** Lists the objects. The time spent in the visitor does not count as a call to the storage. */
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
-        activity.run(() -> storage.forEach(prefix, object -> {
+        activity.run(() -> storage.forEach(prefix, uncounted(visitor)));
+    }
+
+    @Override
+    public void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
+        activity.run(() -> storage.forEachAfter(prefix, after, uncounted(visitor)));
+    }
+
+    /** The time that a visitor takes is no wait for the store. */
+    private Visitor uncounted(Visitor visitor) {
+        return object -> {
             activity.end();
             try {
                 return visitor.visit(object);
             } finally {
                 activity.begin();
             }
-        }));
+        };
+    }
+
+    @Override
+    public StoreLink readLink() {
+        return isRemote() ? links.down() : StoreLink.serial();
     }
 
     @Override

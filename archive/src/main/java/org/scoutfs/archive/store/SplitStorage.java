@@ -103,6 +103,11 @@ final class SplitStorage implements ObjectStorage {
     }
 
     @Override
+    public void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
+        of(prefix).forEachAfter(prefix, after, visitor);
+    }
+
+    @Override
     public void delete(Collection<String> names) throws IOException {
         for (ObjectStorage storage : List.of(contents, control)) {
             List<String> some =

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.transfer.StoreLink;
 
 /**
  * A view of one folder of a storage as a storage of its own. It is only for control data. Closing it leaves the
@@ -63,6 +64,16 @@ record FolderStorage(ObjectStorage all, String folder) implements ObjectStorage 
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
         all.forEach(folder + prefix, object -> visitor.visit(inside(object)));
+    }
+
+    @Override
+    public void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
+        all.forEachAfter(folder + prefix, folder + after, object -> visitor.visit(inside(object)));
+    }
+
+    @Override
+    public StoreLink readLink() {
+        return all.readLink();
     }
 
     @Override

@@ -8,6 +8,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +39,15 @@ public final class StoresFixture implements AutoCloseable {
 
     /** The ids of the stores whose calls do not return. */
     public final Set<Long> hanging = ConcurrentHashMap.newKeySet();
+
+    /** The calls that a bucket would bill, as {@code STORE METHOD NAME}. */
+    public final List<String> requests = Collections.synchronizedList(new ArrayList<>());
+
+    /** The stores that take this many seconds for each object with contents. */
+    public final Map<Long, Long> slow = new ConcurrentHashMap<>();
+
+    /** Whether the stores say that they are buckets. */
+    public volatile boolean remote;
 
     private final Path directory;
     private long processes = 10;
@@ -105,6 +116,15 @@ public final class StoresFixture implements AutoCloseable {
             while (hanging.contains(id) && List.of(method.getExceptionTypes()).contains(IOException.class)) {
                 v.pause(1);
             }
+            if (remote && method.getName().equals("isRemote")) {
+                return true;
+            }
+            if (arguments != null && arguments[0] instanceof String name) {
+                requests.add(id + " " + method.getName() + " " + name);
+                if (slow.containsKey(id) && method.getName().equals("create") && ObjectStorage.isContents(name)) {
+                    v.pause(slow.get(id));
+                }
+            }
             try {
                 return method.invoke(real, arguments);
             } catch (InvocationTargetException e) {
@@ -147,6 +167,15 @@ public final class StoresFixture implements AutoCloseable {
         CatalogState latest = Objects.requireNonNull(catalog.latest());
         assertThat(latest.unixSeconds()).as("%s", v.lines).isGreaterThan(now - 45);
         return latest;
+    }
+
+    /** Returns how many requests that match a pattern a job makes. */
+    public long count(String pattern, Body job) throws Exception {
+        requests.clear();
+        job.run();
+        return List.copyOf(requests).stream()
+                .filter(request -> request.matches(pattern))
+                .count();
     }
 
     /** Takes the directory of a store away. */

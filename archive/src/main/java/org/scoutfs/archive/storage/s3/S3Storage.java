@@ -170,7 +170,7 @@ public final class S3Storage implements ObjectStorage {
             if (!e.isMissingObject() || !bucketIsKnown) {
                 // Answers to HEAD have no error message. If the bucket itself does not work, this listing fails with
                 // one.
-                ListObjectsV2Response _ = page(name, null, 1);
+                ListObjectsV2Response _ = page(name, "", null, 1);
                 bucketIsKnown = true;
             }
             if (e.isMissingObject()) {
@@ -182,12 +182,17 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
+        forEachAfter(prefix, "", visitor);
+    }
+
+    @Override
+    public void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
         ListObjectsV2Response page = null;
         do {
-            page = page(prefix, page == null ? null : page.nextContinuationToken(), null);
+            page = page(prefix, after, page == null ? null : page.nextContinuationToken(), null);
             for (S3Object object : page.contents()) {
                 String name = bucket.object(object.key());
-                if (name != null && !visitor.visit(info(name, object))) {
+                if (name != null && name.compareTo(after) > 0 && !visitor.visit(info(name, object))) {
                     return;
                 }
             }
@@ -203,7 +208,7 @@ public final class S3Storage implements ObjectStorage {
                 ETags.normalize(object.eTag()));
     }
 
-    private ListObjectsV2Response page(String prefix, @Nullable String token, @Nullable Integer most)
+    private ListObjectsV2Response page(String prefix, String after, @Nullable String token, @Nullable Integer most)
             throws IOException {
         return bucket.requests()
                 .send(
@@ -211,6 +216,10 @@ public final class S3Storage implements ObjectStorage {
                         () -> bucket.client()
                                 .listObjectsV2(request -> request.bucket(bucket.bucket())
                                         .prefix(bucket.name().prefix() + prefix)
+                                        .startAfter(
+                                                after.isEmpty() || token != null
+                                                        ? null
+                                                        : bucket.name().prefix() + after)
                                         .continuationToken(token)
                                         .maxKeys(most)));
     }
@@ -230,7 +239,7 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public String durabilityWarning() throws IOException {
-        List<String> servers = page("", null, 1).sdkHttpResponse().matchingHeaders("Server");
+        List<String> servers = page("", "", null, 1).sdkHttpResponse().matchingHeaders("Server");
         return servers.stream().anyMatch(server -> server.contains("SeaweedFS"))
                 ? bucket.name().place() + " is on SeaweedFS, which by default confirms objects before they are on"
                         + " disk, so a power cut there can lose released files: see 'Servers that do"

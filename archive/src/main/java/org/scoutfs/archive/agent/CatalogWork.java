@@ -3,6 +3,7 @@ package org.scoutfs.archive.agent;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -10,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.FirstState;
+import org.scoutfs.archive.catalog.RemovalIndexer;
 import org.scoutfs.archive.copy.BusyNames;
 import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -20,6 +24,9 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.catalog.CatalogSource;
+import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
@@ -33,6 +40,7 @@ final class CatalogWork implements AutoCloseable {
     private static final long REBUILD_POLL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final String TASK = "catalog";
+    private static final int PROGRESS_INODES = 8192;
 
     private final Volume volume;
     private final StoreWork work;
@@ -62,6 +70,9 @@ final class CatalogWork implements AutoCloseable {
     private volatile boolean rebuild;
 
     private long nextRebuildPollNanos;
+    /** How far the volume was read for a state that builds on no other; null while none is being read. */
+    private volatile @Nullable JobProgress reading;
+
     private volatile String status = "";
     private volatile String lastProblem = "";
 
@@ -90,7 +101,9 @@ final class CatalogWork implements AutoCloseable {
      * Thread-safe.
      */
     String status() {
-        return status + listener.status();
+        JobProgress first = reading;
+        String text = first == null ? "" : first.text();
+        return status + (text.isEmpty() ? "" : "catalog_progress " + text + "\n") + listener.status();
     }
 
     /**
@@ -229,19 +242,74 @@ final class CatalogWork implements AutoCloseable {
         changes = opened;
         catalog.expected().begin();
         marked = false;
+        Catalog guarded = catalogOfTerm(term);
+        VolumeIndexes indexes = volume.indexes();
         CatalogKeeper kept = new CatalogKeeper(
-                catalogOfTerm(term),
-                (afterSeq, visitor) -> opened.read(afterSeq, record -> {
-                    if (stop.getAsBoolean()) {
-                        throw new InterruptedIOException("the agent is ending");
-                    }
-                    unsaved.add(record);
-                    visitor.record(record);
-                }),
-                clock);
+                guarded,
+                (afterSeq, visitor) -> opened.read(afterSeq, watched(visitor)),
+                clock,
+                new FirstState(guarded, new WholeVolume(opened)),
+                indexes == null ? null : new RemovalIndexer(guarded, indexes::directoriesAbove, clock));
         keeper = kept;
         kept.startAt(work.history().firstState());
         return kept;
+    }
+
+    private CatalogSource.Visitor watched(CatalogSource.Visitor visitor) {
+        return record -> {
+            if (stop.getAsBoolean()) {
+                throw new InterruptedIOException("the agent is ending");
+            }
+            unsaved.add(record);
+            visitor.record(record);
+        };
+    }
+
+    private final class WholeVolume implements FirstState.Source {
+        private final CommittedChanges opened;
+
+        WholeVolume(CommittedChanges opened) {
+            this.opened = opened;
+        }
+
+        @Override
+        public String history() throws IOException {
+            return store.historyId();
+        }
+
+        @Override
+        public long stableSeq() throws FsException {
+            return volume.stableSeq();
+        }
+
+        @Override
+        public long inodes() throws FsException {
+            return opened.inodes();
+        }
+
+        @Override
+        public CommittedCatalog.Progress readRest(long seq, long firstIno, CatalogSource.Visitor visitor)
+                throws FsException, IOException {
+            reading = new JobProgress(log, clock);
+            try {
+                return opened.readRest(seq, firstIno, watched(visitor));
+            } finally {
+                reading = null;
+            }
+        }
+
+        @Override
+        public void confirm() throws FsException, IOException {
+            work.history().confirm();
+        }
+
+        @Override
+        public void progress(long done, long all) {
+            if (done % PROGRESS_INODES == 0) {
+                Objects.requireNonNull(reading)
+                        .at("inodes read for a complete catalog in " + store.location(), done, all);
+            }
+        }
     }
 
     /**

@@ -9,7 +9,9 @@ import org.scoutfs.catalog.CatalogRecord;
 
 /** Caches the most recently used blocks of segments, uncompressed. Not thread-safe. */
 final class BlockCache {
-    private static final int BLOCKS = 256;
+    static final int BLOCKS = 256;
+
+    private final int maxBlocks;
 
     private final Map<BlockKey, List<CatalogRecord>> blocks = new LinkedHashMap<>(BLOCKS, 0.75f, true) {
         @Serial
@@ -17,11 +19,19 @@ final class BlockCache {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<BlockKey, List<CatalogRecord>> eldest) {
-            return size() > BLOCKS;
+            return size() > maxBlocks;
         }
     };
 
     private record BlockKey(long segment, long position) {}
+
+    BlockCache() {
+        this(BLOCKS);
+    }
+
+    BlockCache(int maxBlocks) {
+        this.maxBlocks = maxBlocks;
+    }
 
     /** Reads a block that is not in the cache. */
     @FunctionalInterface

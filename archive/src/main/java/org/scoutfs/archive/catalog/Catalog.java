@@ -15,6 +15,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.LaterFormatException;
 import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogSource;
@@ -36,6 +37,7 @@ public final class Catalog {
     private final StoredSegments segments;
     private final StoredStates states;
     private final CatalogMerger merger;
+    private final @Nullable StateListing remembered;
 
     /** Receives inodes. */
     @FunctionalInterface
@@ -53,11 +55,35 @@ public final class Catalog {
      * @param ids returns random ids for new segments
      */
     public Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids) {
+        this(storage, clock, ids, null);
+    }
+
+    private Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids, @Nullable StateListing remembered) {
+        this.remembered = remembered;
         this.storage = storage;
         this.clock = clock;
         this.segments = new StoredSegments(storage, ids);
-        this.states = new StoredStates(storage);
+        this.states = new StoredStates(storage, remembered);
         this.merger = new CatalogMerger(segments, states);
+    }
+
+    /**
+     * Opens a catalog for reading that remembers its states, and so may return some that were pruned. See
+     * {@link #forgetStates}.
+     */
+    public static Catalog remembering(ObjectStorage storage, HostClock clock) {
+        return new Catalog(storage, clock, new SecureRandom()::nextLong, new StateListing(storage));
+    }
+
+    /** Makes the next call list all states again. Call it when a state cannot be read. */
+    public void forgetStates() {
+        if (remembered != null) {
+            remembered.forget();
+        }
+    }
+
+    ObjectStorage storage() {
+        return storage;
     }
 
     /** Returns the states that can be restored as a whole, oldest first. */
@@ -181,14 +207,17 @@ public final class Catalog {
         return new CatalogUpdate(this, base);
     }
 
-    /** Publishes a new state that consists of a base state and the changes since. */
-    CatalogState publish(@Nullable CatalogState base, RecordSorter changes, long seq, long unixSeconds)
-            throws FsException, IOException {
-        List<Segment> all = new ArrayList<>(base == null ? List.of() : states.segments(base));
-        Segment newest = segments.write(visitor -> RecordCursor.forEach(changes.sorted(), visitor), changes.unpacked());
-        if (newest != null) {
-            all.addFirst(newest);
-        }
+    /** Writes records as a segment. Returns null if there are none. */
+    @Nullable
+    Segment write(RecordSorter records) throws FsException, IOException {
+        return segments.write(visitor -> RecordCursor.forEach(records.sorted(), visitor), records.unpacked());
+    }
+
+    /** Publishes a new state that consists of a base state and the segments with the changes since. */
+    CatalogState publish(@Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
+            throws IOException {
+        List<Segment> all = new ArrayList<>(newestFirst);
+        all.addAll(base == null ? List.of() : states.segments(base));
         return states.publish(base, all, seq, unixSeconds);
     }
 
@@ -199,7 +228,7 @@ public final class Catalog {
      * @return the new state, or {@code state} if nothing was merged
      */
     public CatalogState merge(CatalogState state) throws FsException, IOException {
-        CatalogMerger.Merged merged = merger.merge(state);
+        CatalogMerger.Merged merged = merger.merge(state, List.of(), _ -> {});
         return merged == null ? state : merger.replace(state, merged);
     }
 
@@ -216,6 +245,11 @@ public final class Catalog {
         return segments.existing(states.segments(state));
     }
 
+    /** Returns the size of the segments of a state without compression. */
+    public long unpackedBytes(CatalogState state) throws IOException {
+        return states.segments(state).stream().mapToLong(Segment::unpacked).sum();
+    }
+
     /** Returns a lookup for single inodes and paths of a state, which does not read all of the state. */
     public CatalogLookup lookup(CatalogState state) throws IOException {
         return lookup(state, readers());
@@ -229,6 +263,11 @@ public final class Catalog {
     /** Returns a new cache of open segments, for lookups in several states to share. */
     SegmentReaders readers() {
         return new SegmentReaders(segments);
+    }
+
+    /** Returns a cache like {@link #readers} that takes little memory, for an agent to keep. */
+    SegmentReaders smallReaders() {
+        return new SegmentReaders(segments, BlockCache.BLOCKS / 16);
     }
 
     CatalogLookup lookup(CatalogState state, SegmentReaders readers) throws IOException {
@@ -296,33 +335,42 @@ public final class Catalog {
     public List<String> forEachInode(StateInodeVisitor visitor) throws FsException, IOException {
         CatalogState[] reading = new CatalogState[1];
         InodeVisitor ofState = (ino, inode) -> visitor.inode(reading[0], ino, inode);
-        StateInodes inodes = new StateInodes(segments, ofState);
+        SegmentReaders readers = readers();
+        StateInodes inodes = new StateInodes(segments, readers, ofState);
         CatalogCheck check = new CatalogCheck(this, segments, states);
         List<String> gaps = new ArrayList<>();
         boolean failed = false;
-        for (CatalogState state : states.list().reversed()) {
-            reading[0] = state;
-            try {
-                List<Segment> own = states.segments(state);
-                // After a failure, verify the segments first: many states may share a damaged one, and each would be
-                // read from its beginning.
-                if (!failed || check.failures(state).isEmpty()) {
-                    inodes.readEarlier(state, own);
-                    continue;
+        List<CatalogState> whole = states.list().reversed();
+        try (OrderedRequests<CatalogState, List<Segment>> read = states.segmentsAhead(whole, readers)) {
+            for (int i = 0; i < whole.size(); i++) {
+                CatalogState state = whole.get(i);
+                reading[0] = state;
+                try {
+                    List<Segment> own = read.get(i);
+                    // After a failure, verify the segments first: many states may share a damaged one, and each would
+                    // be
+                    // read from its beginning.
+                    if (!failed || check.failures(state).isEmpty()) {
+                        inodes.readEarlier(state, own);
+                        continue;
+                    }
+                } catch (ObjectException | CorruptionException e) {
+                    failed = true;
+                    inodes = new StateInodes(segments, readers, ofState);
                 }
-            } catch (ObjectException | CorruptionException e) {
-                failed = true;
-                inodes = new StateInodes(segments, ofState);
+                addGap(state, gaps);
             }
-            addGap(state, gaps);
         }
         // These are listed last, because a prune may have thinned some of the states above meanwhile.
         EndedNames ended = new EndedNames(segments, states);
-        for (CatalogState state : states.listThinned()) {
-            try {
-                ended.forEachInode(state, visitor);
-            } catch (ObjectException | CorruptionException e) {
-                addGap(state, gaps);
+        List<CatalogState> thinned = states.listThinned();
+        try (OrderedRequests<CatalogState, List<Segment>> read = ended.ahead(thinned)) {
+            for (int i = 0; i < thinned.size(); i++) {
+                try {
+                    ended.forEachInode(thinned.get(i), read.get(i), visitor);
+                } catch (ObjectException | CorruptionException e) {
+                    addGap(thinned.get(i), gaps);
+                }
             }
         }
         BitSet missing = expected().missing();

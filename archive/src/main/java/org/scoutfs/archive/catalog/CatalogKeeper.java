@@ -10,6 +10,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
+import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
@@ -32,6 +33,8 @@ public final class CatalogKeeper implements AutoCloseable {
     private final Catalog catalog;
     private final VolumeChanges changes;
     private final HostClock clock;
+    private final @Nullable FirstState first;
+    private final @Nullable RemovalIndexer removals;
     private final RunDigests digests = new RunDigests();
     private final ReentrantLock publishing = new ReentrantLock();
     /**
@@ -43,6 +46,9 @@ public final class CatalogKeeper implements AutoCloseable {
      * The last state that was found to need no merge. Checking it again would cost an idle agent a request each time.
      */
     private volatile @Nullable CatalogState needsNoMerge;
+
+    /** The same for the segments above those of a running merge. */
+    private volatile @Nullable CatalogState needsNoMergeBeside;
 
     private volatile Costs costs = new Costs(0, 0, 0, 0, 0);
     private @Nullable CatalogUpdate open;
@@ -73,7 +79,20 @@ public final class CatalogKeeper implements AutoCloseable {
      */
     public record Costs(long states, long records, long same, long bytes, long nanos) {}
 
+    /** Creates a keeper whose states have no {@link RemovalIndex}, and that reads the first one in one go. */
     public CatalogKeeper(Catalog catalog, VolumeChanges changes, HostClock clock) {
+        this(catalog, changes, clock, null, null);
+    }
+
+    /** @param removals null if the volume cannot say where its directories are */
+    public CatalogKeeper(
+            Catalog catalog,
+            VolumeChanges changes,
+            HostClock clock,
+            @Nullable FirstState first,
+            @Nullable RemovalIndexer removals) {
+        this.first = first;
+        this.removals = removals;
         this.catalog = catalog;
         this.changes = changes;
         this.clock = clock;
@@ -126,7 +145,10 @@ public final class CatalogKeeper implements AutoCloseable {
             for (int i = 0; i < READS; i++) {
                 readSeconds = clock.wallTime().seconds();
                 CatalogUpdate to = update;
-                CommittedCatalog.Progress progress = changes.read(seq, record -> addRecord(to, record));
+                CatalogSource.Visitor visitor = record -> addRecord(to, record);
+                CommittedCatalog.Progress progress = first != null && latest == null && seq == 0
+                        ? first.read(to, visitor)
+                        : changes.read(seq, visitor);
                 if (Long.compareUnsigned(progress.seq(), seq) < 0) {
                     update = beginWithoutBase();
                     continue;
@@ -258,6 +280,9 @@ public final class CatalogKeeper implements AutoCloseable {
     private CatalogState publish(CatalogUpdate update, long now) throws FsException, IOException {
         if (superBlock != null) {
             update.add(superBlock);
+            if (removals != null) {
+                removals.addTo(update, latest, seq, superBlock);
+            }
         }
         CatalogState published;
         try {
@@ -277,18 +302,31 @@ public final class CatalogKeeper implements AutoCloseable {
         open = null;
         changed = false;
         states++;
+        if (first != null) {
+            first.finish();
+        }
         return published;
     }
 
-    /** Merges segments of the latest state if it has many. */
+    /**
+     * Merges segments of the latest state if it has many. A long merge pauses to merge the segments of the states that
+     * are published meanwhile.
+     */
     public void merge() throws FsException, IOException {
+        merge(List.of());
+        needsNoMergeBeside = null;
+    }
+
+    private void merge(List<Segment> busy) throws FsException, IOException {
         CatalogState state = latest;
-        if (state == null || state.equals(needsNoMerge)) {
+        if (state == null || state.equals(busy.isEmpty() ? needsNoMerge : needsNoMergeBeside)) {
             return;
         }
-        CatalogMerger.Merged merged = catalog.merger().merge(state);
-        if (merged == null) {
+        CatalogMerger.Merged merged = catalog.merger().merge(state, busy, this::merge);
+        if (merged == null && busy.isEmpty()) {
             needsNoMerge = state;
+        } else if (merged == null) {
+            needsNoMergeBeside = state;
         } else {
             publishing.lock();
             try {

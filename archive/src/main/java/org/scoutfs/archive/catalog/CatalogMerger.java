@@ -11,6 +11,7 @@ import org.scoutfs.error.FsException;
 /** Merges several segments into one. States may be published meanwhile. Thread-safe. */
 final class CatalogMerger {
     private static final MergeRule RULE = new MergeRule(4);
+    static final int PAUSE_RECORDS = 1 << 16;
 
     private final StoredSegments segments;
     private final StoredStates states;
@@ -28,21 +29,47 @@ final class CatalogMerger {
         this.states = states;
     }
 
+    /** Is called now and then during a long merge. */
+    @FunctionalInterface
+    interface Pause {
+        void during(List<Segment> merging) throws FsException, IOException;
+    }
+
     /**
      * Merges segments of a state, which may take long. Returns null if the state has too few segments to need a merge.
+     *
+     * @param busy the segments that another merge is reading; only newer ones are merged
      */
     @Nullable
-    Merged merge(CatalogState state) throws FsException, IOException {
+    Merged merge(CatalogState state, List<Segment> busy, Pause pause) throws FsException, IOException {
         List<Segment> all = states.segments(state);
-        int due = RULE.segmentsToMerge(all);
+        int due = RULE.segmentsToMerge(
+                all.stream().takeWhile(segment -> !busy.contains(segment)).toList());
         if (due == 0) {
             return null;
         }
         List<Segment> some = all.subList(0, due);
         // Records may be dropped only if the oldest segment is included. Otherwise an older record could reappear.
         CatalogSource records = due == all.size() ? segments.existing(some) : segments.all(some);
-        long unpacked = some.stream().mapToLong(Segment::unpacked).sum();
-        return new Merged(some, segments.write(records, unpacked));
+        long oldestSeq = due == all.size()
+                ? states.listAll().stream()
+                        .mapToLong(CatalogState::seq)
+                        .filter(seq -> seq != 0)
+                        .min()
+                        .orElse(0)
+                : 0;
+        long[] count = {0};
+        CatalogSource kept = visitor -> records.forEach(record -> {
+            if (!RemovalIndex.isObsolete(record, oldestSeq)) {
+                visitor.record(record);
+            }
+            if (++count[0] % PAUSE_RECORDS == 0) {
+                pause.during(some);
+            }
+        });
+        return new Merged(
+                some,
+                segments.write(kept, some.stream().mapToLong(Segment::unpacked).sum()));
     }
 
     /**

@@ -11,10 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
@@ -242,24 +244,29 @@ public final class CatalogPruner {
     public @Nullable LatestState forEachKeptInode(Catalog.StateInodeVisitor visitor)
             throws IOException, DamagedStateException {
         CatalogState[] reading = new CatalogState[1];
-        StateInodes inodes = new StateInodes(segments, (ino, inode) -> visitor.inode(reading[0], ino, inode));
+        SegmentReaders readers = new SegmentReaders(segments);
+        StateInodes inodes = new StateInodes(segments, readers, (ino, inode) -> visitor.inode(reading[0], ino, inode));
         LatestState latest = null;
-        try {
-            for (Retention.Stored one : kept().reversed()) {
-                reading[0] = one.state();
-                List<Segment> own = states.segments(one.state());
+        List<Retention.Stored> whole = kept().reversed();
+        try (OrderedRequests<CatalogState, List<Segment>> read =
+                states.segmentsAhead(whole.stream().map(Retention.Stored::state).toList(), readers)) {
+            for (int i = 0; i < whole.size(); i++) {
+                reading[0] = whole.get(i).state();
+                List<Segment> own = read.get(i);
                 if (latest == null) {
                     InodeSet existing = new InodeSet();
-                    inodes.readAll(one.state(), own, existing);
-                    latest = new LatestState(one, own, existing, previous, new SegmentReaders(segments));
+                    inodes.readAll(reading[0], own, existing);
+                    latest = new LatestState(whole.get(i), own, existing, previous, readers);
                 } else {
-                    inodes.readEarlier(one.state(), own);
+                    inodes.readEarlier(reading[0], own);
                 }
             }
-
-            for (CatalogState state : keptThinned()) {
-                reading[0] = state;
-                ended.forEachInode(state, visitor);
+            List<CatalogState> thinned = keptThinned();
+            try (OrderedRequests<CatalogState, List<Segment>> readThinned = ended.ahead(thinned)) {
+                for (int i = 0; i < thinned.size(); i++) {
+                    reading[0] = thinned.get(i);
+                    ended.forEachInode(reading[0], readThinned.get(i), visitor);
+                }
             }
             if (thinning != null && !wouldThin.isEmpty()) {
                 ended.find(thinning.all, thinning.due, thinning.begins, (state, records) -> {
@@ -284,12 +291,15 @@ public final class CatalogPruner {
         if (!missing.isEmpty()) {
             return new Pruned(List.copyOf(removed), List.of(), 0);
         }
+        List<Segment> unfinished = FirstState.segments(storage);
         List<CatalogState> staying = new ArrayList<>(wouldThin);
         kept().forEach(one -> staying.add(one.state()));
         staying.addAll(keptThinned());
         Set<String> named;
         try {
-            named = states.segmentsOf(staying).stream().map(Segment::name).collect(Collectors.toSet());
+            named = Stream.concat(unfinished.stream(), states.segmentsOf(staying).stream())
+                    .map(Segment::name)
+                    .collect(Collectors.toSet());
         } catch (ObjectException e) {
             return new Pruned(List.copyOf(removed), List.of(), 0);
         }

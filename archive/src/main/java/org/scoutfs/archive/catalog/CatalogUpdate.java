@@ -1,20 +1,23 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.FsException;
 
-/**
- * Collects the changes that become a new state of a catalog. Nothing is written to the store before they are published.
- * Not thread-safe.
- */
+/** Collects the changes that become a new state of a catalog. Not thread-safe. */
 public final class CatalogUpdate implements AutoCloseable {
     private static final long MEMORY_BYTES = 64 << 20;
 
     private final Catalog catalog;
     private final @Nullable CatalogState base;
-    private final RecordSorter records;
+    private final long memoryBytes;
+    private RecordSorter records;
+
+    /** The segments that have the records which were added before those in memory, newest first. */
+    private final List<Segment> written = new ArrayList<>();
 
     CatalogUpdate(Catalog catalog, @Nullable CatalogState base) {
         this(catalog, base, MEMORY_BYTES);
@@ -23,7 +26,30 @@ public final class CatalogUpdate implements AutoCloseable {
     CatalogUpdate(Catalog catalog, @Nullable CatalogState base, long memoryBytes) {
         this.catalog = catalog;
         this.base = base;
+        this.memoryBytes = memoryBytes;
         this.records = new RecordSorter(memoryBytes);
+    }
+
+    /** Begins with the segments that an earlier update has written. */
+    void continueFrom(List<Segment> newestFirst) {
+        written.clear();
+        written.addAll(newestFirst);
+    }
+
+    /** Writes the records that were added so far into the store. Returns all segments of this update, newest first. */
+    List<Segment> writeSegment() throws FsException, IOException {
+        Segment segment = catalog.write(records);
+        if (segment != null) {
+            written.addFirst(segment);
+        }
+        records.close();
+        records = new RecordSorter(memoryBytes);
+        return List.copyOf(written);
+    }
+
+    /** Returns the added records that are not written yet. None may be added while the cursor is in use. */
+    RecordCursor sorted() throws IOException {
+        return records.sorted();
     }
 
     /**
@@ -50,7 +76,7 @@ public final class CatalogUpdate implements AutoCloseable {
      * same records.
      */
     CatalogState publish(@Nullable CatalogState on, long seq, long unixSeconds) throws FsException, IOException {
-        return catalog.publish(on, records, seq, unixSeconds);
+        return catalog.publish(on, writeSegment(), seq, unixSeconds);
     }
 
     /** Frees the added records. Those that were not published are lost. */

@@ -8,6 +8,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.FsException;
@@ -56,9 +57,15 @@ final class EndedNames {
         this.readers = new SegmentReaders(segments);
     }
 
+    /** Reads the segments of thinned states ahead, for {@link #forEachInode}. */
+    OrderedRequests<CatalogState, List<Segment>> ahead(List<CatalogState> thinned) {
+        return states.segmentsAhead(thinned, readers);
+    }
+
     /** Visits the inodes that a thinned state keeps. */
-    void forEachInode(CatalogState thinned, Catalog.StateInodeVisitor visitor) throws FsException, IOException {
-        forEachInode(thinned, readers.merged(states.segments(thinned).subList(0, 1), 0), visitor);
+    void forEachInode(CatalogState thinned, List<Segment> own, Catalog.StateInodeVisitor visitor)
+            throws FsException, IOException {
+        forEachInode(thinned, readers.merged(own.subList(0, 1), 0), visitor);
     }
 
     static void forEachInode(CatalogState state, RecordCursor inodes, Catalog.StateInodeVisitor visitor)
@@ -70,7 +77,7 @@ final class EndedNames {
     void write(CatalogState state, RecordSorter inodes) throws FsException, IOException {
         Segment segment = segments.write(visitor -> RecordCursor.forEach(inodes.sorted(), visitor), inodes.unpacked());
         states.writeThinned(state, Objects.requireNonNull(segment));
-        forEachInode(state.asThinned(), (_, _, _) -> {});
+        forEachInode(state.asThinned(), states.segments(state.asThinned()), (_, _, _) -> {});
     }
 
     /**
@@ -88,25 +95,29 @@ final class EndedNames {
                 .filter(state -> !state.thinned())
                 .findFirst()
                 .orElseThrow();
-        StateInodes inodes = new StateInodes(segments, this::visit);
+        StateInodes inodes = new StateInodes(segments, readers, this::visit);
         CatalogState next = null;
-        try {
-            for (CatalogState state : all.subSet(due.first(), true, last, true).descendingSet()) {
+        List<CatalogState> newestFirst =
+                List.copyOf(all.subSet(due.first(), true, last, true).descendingSet());
+        try (OrderedRequests<CatalogState, List<Segment>> read = ahead(newestFirst)) {
+            for (int i = 0; i < newestFirst.size(); i++) {
+                CatalogState state = newestFirst.get(i);
+                List<Segment> own = read.get(i);
                 if (state.thinned()) {
-                    forEachInode(state, (_, ino, inode) -> visit(ino, inode));
+                    forEachInode(state, own, (_, ino, inode) -> visit(ino, inode));
                     continue;
                 }
                 ended = new InodeSet();
                 restorable = false;
                 if (next != null && Retention.isOneHistory(state, next, begins)) {
-                    inodes.readEarlier(state, states.segments(state));
+                    inodes.readEarlier(state, own);
                 } else {
                     later = new InodeSet();
                     exact = new InodeSet();
-                    inodes.readAll(state, states.segments(state), null);
+                    inodes.readAll(state, own, null);
                 }
                 if (due.contains(state)) {
-                    report(state, visitor);
+                    report(state, own, visitor);
                 }
                 next = state;
             }
@@ -139,12 +150,12 @@ final class EndedNames {
         return (NameText.decode(xattr.name()) + ".").startsWith(ArchiveStore.RECORD + ".");
     }
 
-    private void report(CatalogState state, Visitor visitor) throws FsException, IOException {
+    private void report(CatalogState state, List<Segment> own, Visitor visitor) throws FsException, IOException {
         if (!restorable) {
             visitor.state(state, null);
             return;
         }
-        CatalogLookup lookup = new CatalogLookup(states.segments(state), readers);
+        CatalogLookup lookup = new CatalogLookup(own, readers);
         try (RecordSorter records = new RecordSorter(MEMORY_BYTES)) {
             InodeSet seen = new InodeSet();
             for (long first = ended.next(0); first != 0; first = ended.next(0)) {

@@ -148,7 +148,8 @@ public final class ExpectedStates {
                 new Fields().with("through", through).withList("run", runs).encode());
     }
 
-    private int latest() throws IOException {
+    /** Returns the number of the state that was published last; -1 if it is not known. */
+    int latest() throws IOException {
         Fields note = read(LATEST);
         return note == null ? -1 : (int) note.number("number");
     }

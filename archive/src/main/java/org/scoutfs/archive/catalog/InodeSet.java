@@ -6,9 +6,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.catalog.TemporaryFile;
 
 /**
  * A set of inode numbers with one bit each, in groups of 65536 numbers that take 8 KiB. Volumes assign numbers in
@@ -99,6 +102,15 @@ public final class InodeSet {
             }
         }
         return 0;
+    }
+
+    /** Returns the lowest numbers in the set that are at least {@code from}. */
+    public List<Long> list(long from, int limit) {
+        List<Long> inos = new ArrayList<>();
+        for (long ino = next(from); ino != 0 && inos.size() < limit; ino = ino == -1 ? 0 : next(ino + 1)) {
+            inos.add(ino);
+        }
+        return inos;
     }
 
     private MemorySegment newGroup() throws IOException {

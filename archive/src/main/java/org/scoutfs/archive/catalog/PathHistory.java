@@ -15,7 +15,8 @@ import org.scoutfs.format.InodeItem;
 /**
  * Finds how one path has changed over all states of the catalog, by a binary search that reads only a few of them.
  * Within one history the position of a directory entry is never reused, and an inode that changes gets a new version.
- * So if positions and versions are equal in two states, nothing has happened in between. Not thread-safe.
+ * So if positions and versions are equal in two states, nothing has happened in between. If both lack the path, the
+ * {@link RemovalIndex} says whether a state in between may have it. Not thread-safe.
  */
 public final class PathHistory {
     /** What kind of copy the store has of a file's contents. */
@@ -43,6 +44,9 @@ public final class PathHistory {
         /** Returns the number of components of the path, counted from the root. */
         int length();
 
+        /** Returns the name of a component, as {@link RemovalIndex#mayHaveLost} takes it. */
+        byte[] name(int index);
+
         /** Returns the entries of the path that exist in a state, starting at the root. */
         List<Entry> entries(CatalogLookup state) throws FsException, IOException;
 
@@ -66,6 +70,11 @@ public final class PathHistory {
         @Override
         public int length() {
             return names.size();
+        }
+
+        @Override
+        public byte[] name(int index) {
+            return names.get(index);
         }
 
         @Override
@@ -110,6 +119,7 @@ public final class PathHistory {
      */
     private record Resolved(
             CatalogState state,
+            CatalogLookup lookup,
             List<Entry> entries,
             boolean complete,
             boolean found,
@@ -118,13 +128,6 @@ public final class PathHistory {
             return entries.isEmpty()
                     ? CatalogLookup.ROOT.ino()
                     : entries.getLast().ino();
-        }
-
-        /** Whether the path was the same in all states between this one and another one. */
-        boolean isUnchanged(Resolved other) {
-            return found == other.found
-                    && hasSameEntries(other)
-                    && (complete ? isSameInode(other) : hadNoNewName(other));
         }
 
         private boolean hasSameEntries(Resolved other) {
@@ -254,7 +257,7 @@ public final class PathHistory {
     /** A thinned state can keep the path only if the next state has it in another form, or not at all. */
     private void findEnds(List<CatalogState> states, Resolved first, Resolved last, Set<CatalogState> keeping)
             throws FsException, IOException {
-        if (first.isUnchanged(last) || states.stream().noneMatch(CatalogState::thinned)) {
+        if (isUnchanged(first, last) || states.stream().noneMatch(CatalogState::thinned)) {
             return;
         }
         if (states.size() <= 2) {
@@ -290,7 +293,7 @@ public final class PathHistory {
     private @Nullable CatalogState lastBefore(
             List<CatalogState> states, int from, Resolved before, int to, Resolved after, Wanted wanted)
             throws FsException, IOException {
-        if (to - from <= 1 || before.isUnchanged(after)) {
+        if (to - from <= 1 || isUnchanged(before, after)) {
             for (CatalogState state :
                     fits(before, wanted) ? states.subList(from, to).reversed() : List.<CatalogState>of()) {
                 if (keeps(state, before)) {
@@ -305,6 +308,18 @@ public final class PathHistory {
         return later != null ? later : lastBefore(states, from, before, middle, between, wanted);
     }
 
+    /** Whether the path was the same in all states between two. */
+    private boolean isUnchanged(Resolved before, Resolved after) throws IOException {
+        if (before.found != after.found || !before.hasSameEntries(after)) {
+            return false;
+        }
+        return before.complete
+                ? before.isSameInode(after)
+                : before.hadNoNewName(after)
+                        || !new RemovalIndex(after.lookup)
+                                .mayHaveLost(before.ino(), view.name(before.entries.size()), before.state);
+    }
+
     private Resolved resolve(CatalogState state) throws FsException, IOException {
         CatalogLookup lookup = catalog.lookup(state, readers);
         List<Entry> entries = view.entries(lookup);
@@ -312,12 +327,12 @@ public final class PathHistory {
                 entries.isEmpty() ? CatalogLookup.ROOT.ino() : entries.getLast().ino();
         CatalogInode inode = lookup.inode(last);
         boolean complete = entries.size() == view.length();
-        return new Resolved(state, entries, complete, complete && (inode == null || view.shows(inode)), inode);
+        return new Resolved(state, lookup, entries, complete, complete && (inode == null || view.shows(inode)), inode);
     }
 
     private void compare(List<CatalogState> states, int from, Resolved before, int to, Resolved after)
             throws FsException, IOException {
-        if (from == to || moments.size() >= limit || before.isUnchanged(after)) {
+        if (from == to || moments.size() >= limit || isUnchanged(before, after)) {
             return;
         }
         if (to - from == 1) {
@@ -373,7 +388,7 @@ public final class PathHistory {
      */
     private void addGone(Resolved before, Resolved after, boolean sameHistory) throws FsException, IOException {
         CatalogInode was = Objects.requireNonNull(before.last);
-        CatalogLookup lookup = catalog.lookup(after.state, readers);
+        CatalogLookup lookup = after.lookup;
         CatalogInode is = lookup.inode(before.ino());
         boolean lives = sameHistory
                 && is != null

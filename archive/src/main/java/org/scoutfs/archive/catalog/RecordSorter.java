@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import org.scoutfs.catalog.CatalogRecord;
+import org.scoutfs.catalog.TemporaryFile;
 
 /**
  * Sorts records that are added in any order, and keeps the last one of each key. Records that do not fit into memory go
@@ -31,7 +32,9 @@ final class RecordSorter implements AutoCloseable {
     private record Run(TemporaryFile file, Segment segment) {
         RecordCursor cursor() throws IOException {
             return new SegmentCursor(
-                    new SegmentReader(file, segment, new BlockCache()), RUN_READ_BYTES, RecordKeys.first(0));
+                    new SegmentReader(SegmentBytes.temporary(file), segment, new BlockCache()),
+                    RUN_READ_BYTES,
+                    RecordKeys.first(0));
         }
     }
 

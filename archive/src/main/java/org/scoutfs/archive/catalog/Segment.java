@@ -13,6 +13,20 @@ import java.util.HexFormat;
 record Segment(long id, long bytes, long records, long unpacked) {
     static final String FOLDER = Catalog.FOLDER + "segments/";
 
+    /** Parses what {@link #text} has returned. */
+    static Segment parse(String text) {
+        String[] words = text.split(" ", -1);
+        return new Segment(
+                HexFormat.fromHexDigitsToLong(words[0]),
+                Long.parseLong(words[1]),
+                Long.parseLong(words[2]),
+                Long.parseLong(words[3]));
+    }
+
+    String text() {
+        return HexFormat.of().toHexDigits(id) + " " + bytes + " " + records + " " + unpacked;
+    }
+
     String name() {
         return FOLDER + HexFormat.of().toHexDigits(id);
     }

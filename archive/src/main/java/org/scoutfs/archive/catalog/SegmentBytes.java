@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.catalog.TemporaryFile;
 
 /** Read access to the bytes of a segment, in a storage or a temporary file. Thread-safe. */
 interface SegmentBytes {
@@ -17,6 +18,25 @@ interface SegmentBytes {
 
     /** Fills the buffer with the bytes from an offset on. */
     void read(long position, ByteBuffer to) throws IOException;
+
+    static SegmentBytes temporary(TemporaryFile file) {
+        return new SegmentBytes() {
+            @Override
+            public String name() {
+                return file.name();
+            }
+
+            @Override
+            public String remedy() {
+                return "its disk may be broken";
+            }
+
+            @Override
+            public void read(long position, ByteBuffer to) throws IOException {
+                file.read(position, to);
+            }
+        };
+    }
 
     /** Returns access to a segment that is an object in a storage. */
     static SegmentBytes stored(ObjectStorage storage, String object) {

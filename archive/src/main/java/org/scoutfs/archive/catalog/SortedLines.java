@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.catalog.TemporaryFile;
 
 /**
  * A set of ASCII lines that is read in sorted order. Lines that do not fit into memory go to a temporary file as sorted

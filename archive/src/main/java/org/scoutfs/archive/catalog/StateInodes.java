@@ -1,25 +1,26 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 import org.scoutfs.error.FsException;
-import org.scoutfs.format.DirentType;
 
 /**
  * Visits the inodes that exist in many states, from the latest state backwards. It reads only the first state
  * completely, and then the differences.
  *
- * <p>Two states differ only in the keys of the segments that they do not share. If an inode exists in a later state and
- * has a record in an earlier one, it exists there too, because a removed inode never comes back. Every other inode of
- * the earlier state is in or below an entry that differs. So the result is exact. If states of different histories were
- * mistaken for one history, extra inodes would be visited, but none missed. Not thread-safe.
+ * <p>Two states differ only in the records of the segments above the oldest ones that they share. These are compared in
+ * one pass, so a merge, which changes no record, costs no lookups. If an inode exists in a later state and has a record
+ * in an earlier one, it exists there too, because a removed inode never comes back. Every other inode of the earlier
+ * state is in or below an entry that differs. So the result is exact. If states of different histories were mistaken
+ * for one history, extra inodes would be visited, but none missed. Not thread-safe.
  */
 final class StateInodes {
     private final StoredSegments segments;
@@ -34,9 +35,9 @@ final class StateInodes {
 
     private long laterSeq;
 
-    StateInodes(StoredSegments segments, Catalog.InodeVisitor visitor) {
+    StateInodes(StoredSegments segments, SegmentReaders readers, Catalog.InodeVisitor visitor) {
         this.segments = segments;
-        this.readers = new SegmentReaders(segments);
+        this.readers = readers;
         this.visitor = visitor;
     }
 
@@ -65,15 +66,21 @@ final class StateInodes {
      * is the first, or if the two are unrelated.
      */
     void readEarlier(CatalogState state, List<Segment> own) throws FsException, IOException {
-        if (Collections.disjoint(own, later) || Long.compareUnsigned(state.seq(), laterSeq) > 0) {
+        // A merge of all segments keeps the seq. The states that a restore has published again all have seq 0.
+        boolean merged = state.seq() == laterSeq && laterSeq != 0;
+        if (!merged && Collections.disjoint(own, later) || Long.compareUnsigned(state.seq(), laterSeq) > 0) {
             readAll(state, own, null);
             return;
         }
-        List<Segment> differing = new ArrayList<>(own);
-        differing.removeAll(later);
-        later.stream().filter(segment -> !own.contains(segment)).forEach(differing::add);
+        int shared = 0;
+        while (shared < Math.min(own.size(), later.size())
+                && own.reversed().get(shared).equals(later.reversed().get(shared))) {
+            shared++;
+        }
         Difference difference = new Difference(own);
-        RecordCursor.forEach(readers.merged(differing, 0), difference::read);
+        difference.compare(
+                readers.merged(own.subList(0, own.size() - shared), 0),
+                readers.merged(later.subList(0, later.size() - shared), 0));
         difference.readRemoved();
         later = own;
         laterSeq = state.seq();
@@ -94,22 +101,6 @@ final class StateInodes {
         return record == null ? null : CatalogInode.decode(record.value());
     }
 
-    /**
-     * Returns the part numbers of the catalog records that hold a directory's entries, as ranges; none if the inode is
-     * not a directory.
-     */
-    private static List<CatalogInode.Run> parts(@Nullable CatalogInode inode) {
-        return inode == null
-                        || inode.runs() == null
-                        || !DirentType.DIRECTORY.isOf(inode.item().mode())
-                ? List.of()
-                : inode.runs();
-    }
-
-    private static boolean contains(List<CatalogInode.Run> parts, long part) {
-        return parts.stream().anyMatch(run -> Long.compareUnsigned(part - run.first(), run.count()) < 0);
-    }
-
     /** Finds the inodes that an earlier state has and the later state lacks, or has in another form. */
     private final class Difference {
         private final List<Segment> own;
@@ -121,7 +112,24 @@ final class StateInodes {
             this.own = own;
         }
 
-        void read(CatalogRecord key) throws FsException, IOException {
+        void compare(RecordCursor earlier, RecordCursor next) throws FsException, IOException {
+            for (CatalogRecord a = earlier.get(), b = next.get();
+                    a != null || b != null;
+                    a = earlier.get(), b = next.get()) {
+                int order = a == null ? 1 : b == null ? -1 : RecordKeys.compare(a, b);
+                if (a == null || b == null || order != 0 || !Arrays.equals(a.value(), b.value())) {
+                    read(Objects.requireNonNull(order <= 0 ? a : b));
+                }
+                if (order <= 0) {
+                    earlier.next();
+                }
+                if (order >= 0) {
+                    next.next();
+                }
+            }
+        }
+
+        private void read(CatalogRecord key) throws FsException, IOException {
             long ino = key.ino();
             CatalogInode inode = known.contains(ino) && !removed.contains(ino) ? inode(own, ino) : null;
             if (inode == null) {
@@ -130,8 +138,8 @@ final class StateInodes {
             if (key.kind() == Kind.INODE) {
                 // For a directory, also read the records of entries that the later state lacks: a record that has lost
                 // all its entries need not be in any segment.
-                readInode(ino, inode, parts(inode).isEmpty() ? List.of() : parts(inode(later, ino)));
-            } else if (contains(parts(inode), key.part())) {
+                readInode(ino, inode, EntryParts.of(inode).isEmpty() ? List.of() : EntryParts.of(inode(later, ino)));
+            } else if (EntryParts.contains(EntryParts.of(inode), key.part())) {
                 readEntries(ino, key.part());
             }
         }
@@ -152,9 +160,9 @@ final class StateInodes {
         private void readInode(long ino, CatalogInode inode, List<CatalogInode.Run> skipped)
                 throws FsException, IOException {
             visitor.inode(ino, inode);
-            for (CatalogInode.Run run : parts(inode)) {
+            for (CatalogInode.Run run : EntryParts.of(inode)) {
                 for (long i = 0; i < run.count(); i++) {
-                    if (!contains(skipped, run.first() + i)) {
+                    if (!EntryParts.contains(skipped, run.first() + i)) {
                         readEntries(ino, run.first() + i);
                     }
                 }

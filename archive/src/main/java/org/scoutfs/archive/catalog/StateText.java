@@ -2,7 +2,6 @@ package org.scoutfs.archive.catalog;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -19,15 +18,9 @@ final class StateText {
     private StateText() {}
 
     static byte[] encode(CatalogState state, List<Segment> newestFirst) {
-        HexFormat hex = HexFormat.of();
         StringBuilder text = new StringBuilder(MAGIC).append(VERSION).append('\n');
         text.append(state.name()).append('\n');
-        for (Segment segment : newestFirst) {
-            text.append(hex.toHexDigits(segment.id())).append(' ');
-            text.append(segment.bytes()).append(' ');
-            text.append(segment.records()).append(' ');
-            text.append(segment.unpacked()).append('\n');
-        }
+        newestFirst.forEach(segment -> text.append(segment.text()).append('\n'));
         String lines = text.toString();
         return (lines + CHECKSUM + checksum(lines) + "\n").getBytes(ISO_8859_1);
     }
@@ -59,15 +52,6 @@ final class StateText {
                     "%s in %s is damaged: replace it from a copy of the store; until then, this state cannot be read"
                             .formatted(state.name(), where));
         }
-        List<Segment> segments = new ArrayList<>();
-        for (String line : text.substring(0, end).lines().skip(2).toList()) {
-            String[] words = line.split(" ", -1);
-            segments.add(new Segment(
-                    HexFormat.fromHexDigitsToLong(words[0]),
-                    Long.parseLong(words[1]),
-                    Long.parseLong(words[2]),
-                    Long.parseLong(words[3])));
-        }
-        return segments;
+        return text.substring(0, end).lines().skip(2).map(Segment::parse).toList();
     }
 }

@@ -9,43 +9,67 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.transfer.OrderedRequests;
 
 /** Lists, reads, writes and removes the states of a catalog in a storage. Thread-safe. */
 final class StoredStates {
     private final ObjectStorage storage;
 
+    private final @Nullable StateListing remembered;
+
     StoredStates(ObjectStorage storage) {
+        this(storage, null);
+    }
+
+    /** @param remembered null if each call has to list the states */
+    StoredStates(ObjectStorage storage, @Nullable StateListing remembered) {
         this.storage = storage;
+        this.remembered = remembered;
     }
 
     /** Returns the whole states, oldest first. */
     List<CatalogState> list() throws IOException {
-        return list(CatalogState.FOLDER);
+        return remembered == null ? list(storage, CatalogState.FOLDER, "") : remembered.whole();
     }
 
     List<CatalogState> listThinned() throws IOException {
-        return list(CatalogState.ENDED_FOLDER);
+        return remembered == null ? list(storage, CatalogState.ENDED_FOLDER, "") : remembered.thinned();
     }
 
     /** Returns the whole and the thinned states, oldest first. It misses none that is thinned meanwhile. */
     List<CatalogState> listAll() throws IOException {
-        List<CatalogState> all = list();
+        List<CatalogState> all = new ArrayList<>(list());
         all.addAll(listThinned());
         all.sort(null);
         return all;
     }
 
-    private List<CatalogState> list(String folder) throws IOException {
+    /** Lists the states of a folder whose names sort after a name, oldest first. */
+    static List<CatalogState> list(ObjectStorage storage, String folder, String after) throws IOException {
         List<CatalogState> states = new ArrayList<>();
-        storage.forEach(folder, object -> {
+        ObjectStorage.Visitor visitor = object -> {
             CatalogState state = CatalogState.parse(object.name());
             if (state != null) {
                 states.add(state);
             }
             return true;
-        });
+        };
+        if (after.isEmpty()) {
+            storage.forEach(folder, visitor);
+        } else {
+            storage.forEachAfter(folder, after, visitor);
+        }
         states.sort(null);
         return states;
+    }
+
+    /** Reads the segments of many states, several at once. The newest segment of each is opened ahead, too. */
+    OrderedRequests<CatalogState, List<Segment>> segmentsAhead(List<CatalogState> some, SegmentReaders readers) {
+        return new OrderedRequests<>(storage.readLink(), some, state -> {
+            List<Segment> own = segments(state);
+            own.stream().limit(1).forEach(readers::openAhead);
+            return own;
+        });
     }
 
     private @Nullable CatalogState latest() throws IOException {
@@ -65,8 +89,11 @@ final class StoredStates {
     /** Returns all segments that the given states refer to. */
     Set<Segment> segmentsOf(List<CatalogState> by) throws IOException {
         Set<Segment> named = new LinkedHashSet<>();
-        for (CatalogState state : by) {
-            named.addAll(segments(state));
+        try (OrderedRequests<CatalogState, List<Segment>> read =
+                new OrderedRequests<>(storage.readLink(), by, this::segments)) {
+            for (int i = 0; i < by.size(); i++) {
+                named.addAll(read.get(i));
+            }
         }
         return named;
     }
@@ -114,9 +141,12 @@ final class StoredStates {
             throw missing(base);
         }
         // If the put has hung for a day, prune has taken the new segment for the remains of a killed agent.
-        if (!newestFirst.isEmpty() && storage.info(newestFirst.getFirst().name()) == null) {
-            storage.withdraw(state.name());
-            throw missing(state);
+        for (Segment segment :
+                newestFirst.subList(0, base == null ? newestFirst.size() : Math.min(1, newestFirst.size()))) {
+            if (storage.info(segment.name()) == null) {
+                storage.withdraw(state.name());
+                throw missing(state);
+            }
         }
         expected.published(state.number());
         return state;

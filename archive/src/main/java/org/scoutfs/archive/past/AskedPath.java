@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.catalog.RemovalIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
@@ -37,6 +38,11 @@ final class AskedPath implements PathHistory.View {
     @Override
     public int length() {
         return place.size() + names.size();
+    }
+
+    @Override
+    public byte[] name(int index) {
+        return index < place.size() ? RemovalIndex.nameOf(place.get(index)) : names.get(index - place.size());
     }
 
     /**

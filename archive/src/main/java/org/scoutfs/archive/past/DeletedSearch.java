@@ -24,9 +24,10 @@ import org.scoutfs.libc.NameText;
  * Finds one page of a user's deleted files at and below a path, in all states of a history. Each instance produces one
  * page. Not thread-safe.
  *
- * <p>It walks the tree of all entries that ever existed, and judges each entry by the last state that has it. A page
- * ends with the directory positions that lead to the start of the next page. The search for the next page follows these
- * positions with the same permission checks, so a user gains nothing by making them up.
+ * <p>It walks the tree of all entries that ever existed, without what is {@link Unchanged}, and judges each entry by
+ * the last state that has it. A page ends with the directory positions that lead to the start of the next page. The
+ * search for the next page follows these positions with the same permission checks, so a user gains nothing by making
+ * them up.
  */
 final class DeletedSearch {
     /** The maximum depth below the requested path to which directories are entered. */
@@ -34,6 +35,11 @@ final class DeletedSearch {
 
     /** The number of files whose existence is checked in one request to the volume. */
     private static final int BATCH = 1000;
+
+    /**
+     * The first page ends with its first files once it has opened this many states, so that the user sees them soon.
+     */
+    private static final int FIRST_PAGE_STATES = 32;
 
     private static final int BATCH_BYTES = 256 << 10;
     private static final int ROW_BYTES = 256;
@@ -46,12 +52,14 @@ final class DeletedSearch {
     private final List<byte[]> path;
     private final long searchedIno;
     private final PresentFiles present;
+    private final Unchanged unchanged;
     private final Limits limits;
 
     private final List<DeletedFile> candidates = new ArrayList<>();
     private final List<DeletedFile> found = new ArrayList<>();
     private final Deque<Long> next = new ArrayDeque<>();
     private final Map<DirectoryAt, Set<String>> newNames = new HashMap<>();
+    private boolean firstPage;
     private long keptNames;
     private long candidateBytes;
     private long foundBytes;
@@ -92,6 +100,7 @@ final class DeletedSearch {
         this.path = path;
         this.searchedIno = searchedIno;
         this.present = present;
+        this.unchanged = new Unchanged(states, present);
         this.limits = limits;
     }
 
@@ -101,6 +110,7 @@ final class DeletedSearch {
      * @param from the positions with which the previous page ended; empty for the first page
      */
     DeletedPage page(List<Long> from) throws FsException, IOException {
+        firstPage = from.isEmpty();
         walk(new Directory(asker.ino(), 0, states.last(), List.of(), null, new HashMap<>()), from);
         dropPresent();
         return new DeletedPage(found, List.copyOf(next));
@@ -125,9 +135,16 @@ final class DeletedSearch {
      * Returns whether the page has reached its limit of entries, opened states or bytes. Never before the first entry,
      * so that every page makes progress.
      */
-    private boolean isFull() {
+    private boolean isFull() throws FsException {
+        boolean showsFirst = firstPage && states.opened() >= FIRST_PAGE_STATES;
+        if (showsFirst && !candidates.isEmpty()) {
+            dropPresent();
+        }
         return entries > 0
-                && (entries >= limits.entries || states.opened() >= limits.states || foundBytes >= limits.bytes);
+                && (showsFirst && !found.isEmpty()
+                        || entries >= limits.entries
+                        || states.opened() >= limits.states
+                        || foundBytes >= limits.bytes);
     }
 
     /**
@@ -143,6 +160,9 @@ final class DeletedSearch {
             return true;
         }
         int last = past.lastState(entry);
+        if (last == states.last() && unchanged.test(directory.ino, entry, directory.first)) {
+            return true;
+        }
         CatalogInode inode = states.lookup(last).inode(entry.ino());
         if (inode == null
                 || OpenState.isDevice(inode)
@@ -168,7 +188,7 @@ final class DeletedSearch {
             return true;
         }
         past.dropReaders();
-        return walk(new Directory(entry.ino(), past.firstState(), last, names, directory, new HashMap<>()), from);
+        return walk(new Directory(entry.ino(), past.firstState(entry), last, names, directory, new HashMap<>()), from);
     }
 
     /**

@@ -9,6 +9,7 @@ import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.Limits;
 
 /**
  * Lists all entries that one directory had in a range of states, in the order of their positions. It checks no
@@ -26,7 +27,7 @@ final class DirectoryPast {
     private final int last;
     private final Map<Integer, Reader> readers = new HashMap<>();
 
-    /** The index of the state whose entries are being read. */
+    /** The index of a state that is not after the first one with the next entry. */
     private int current;
 
     private long position;
@@ -40,16 +41,16 @@ final class DirectoryPast {
         this.states = states;
         this.ino = ino;
         this.last = last;
-        this.position = position;
-        this.current = firstWithPosition(first);
+        this.position = Math.max(position, Limits.FIRST_DIRENT_POS);
+        this.current = first;
     }
 
     /**
-     * Returns the index of the first state, from {@code from} on, in which the directory had already assigned the entry
-     * position that is to be read next.
+     * Returns the index of the first state, from {@link #current} on, in which the directory had already assigned a
+     * position.
      */
-    private int firstWithPosition(int from) throws FsException, IOException {
-        return StateRow.firstWhere(from, last, index -> nextPosition(states, index, ino) > position);
+    private int firstWithPosition(long pos) throws FsException, IOException {
+        return StateRow.firstWhere(current, last, index -> nextPosition(states, index, ino) > pos);
     }
 
     /**
@@ -65,19 +66,26 @@ final class DirectoryPast {
     @Nullable
     Entry next() throws FsException, IOException {
         while (current <= last) {
-            Entry entry = atOrAfter(current, position);
+            // Most entries are still there in the last state, and then no other one has to be read.
+            Entry entry = atOrAfter(last, position);
+            if (entry == null || entry.pos() != position) {
+                current = firstWithPosition(position);
+                entry = current > last ? null : atOrAfter(current, position);
+            }
             if (entry != null) {
                 position = entry.pos() + 1;
                 return entry;
             }
-            position = Math.max(position, nextPosition(states, current, ino));
-            current = firstWithPosition(current + 1);
+            if (current <= last) {
+                position = Math.max(position, nextPosition(states, current++, ino));
+            }
         }
         return null;
     }
 
     /** Returns the first state of the range that has the entry which {@link #next} has just returned. */
-    int firstState() {
+    int firstState(Entry entry) throws FsException, IOException {
+        current = firstWithPosition(entry.pos());
         return current;
     }
 

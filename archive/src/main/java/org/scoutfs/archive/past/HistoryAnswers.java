@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.Answerer;
@@ -23,6 +25,8 @@ import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
@@ -52,6 +56,9 @@ public final class HistoryAnswers {
     private final HostClock clock;
     private final OpenStates open;
 
+    /** The catalogs that were asked so far, by their places. Each remembers its states. */
+    private final Map<String, Catalog> catalogs = new ConcurrentHashMap<>();
+
     /** Tests whether the last history of a catalog is the volume's current history. */
     @FunctionalInterface
     interface Follows {
@@ -62,11 +69,7 @@ public final class HistoryAnswers {
         }
     }
 
-    private record Found(String where, Catalog catalog, List<CatalogState> states) {
-        CatalogState latest() {
-            return states.getLast();
-        }
-    }
+    private record Found(String where, Catalog catalog, CatalogState latest) {}
 
     @FunctionalInterface
     private interface Reply {
@@ -137,25 +140,45 @@ public final class HistoryAnswers {
         for (ArchiveStore store : stores.answering()) {
             try {
                 if (follows.test(store)) {
-                    own.add(found(store.storage()));
+                    add(store.storage(), own);
                 }
                 for (Inheritance one : stores.inheritances()) {
                     if (one.heir().id() == store.id() && follows.test(one)) {
-                        inherited.add(found(one.storage()));
+                        add(one.storage(), inherited);
                     }
                 }
             } catch (IOException e) {
                 failures.add(failure(store.location(), e));
             }
         }
-        return Stream.concat(own.stream(), inherited.stream())
-                .filter(found -> !found.states.isEmpty())
-                .toList();
+        return Stream.concat(own.stream(), inherited.stream()).toList();
     }
 
-    private Found found(ObjectStorage storage) throws IOException {
-        Catalog catalog = new Catalog(storage, clock);
-        return new Found(storage.location(), catalog, catalog.lastHistory());
+    private void add(ObjectStorage storage, List<Found> to) throws IOException {
+        Catalog catalog = catalogs.computeIfAbsent(storage.location(), _ -> Catalog.remembering(storage, clock));
+        CatalogState latest = catalog.latest();
+        StoreHistory history = StoreHistory.read(storage);
+        if (latest != null && (history == null || latest.number() >= history.firstState())) {
+            to.add(new Found(storage.location(), catalog, latest));
+        }
+    }
+
+    private static <T> @Nullable T with(Catalog catalog, CatalogUse<T> use) throws FsException, IOException {
+        try {
+            return withStates(catalog, use);
+        } catch (DamagedObjectException e) {
+            // Prune may have removed a state that the catalog still remembers.
+            catalog.forgetStates();
+            return withStates(catalog, use);
+        }
+    }
+
+    private static <T> @Nullable T withStates(Catalog catalog, CatalogUse<T> use) throws FsException, IOException {
+        List<CatalogState> states = catalog.lastHistory();
+        if (states.isEmpty()) {
+            throw new DamagedObjectException("its states are gone");
+        }
+        return use.with(catalog, states);
     }
 
     private static IOException failure(String where, Exception why) {
@@ -181,7 +204,7 @@ public final class HistoryAnswers {
         boolean any = false;
         for (Found found : all) {
             try {
-                T result = use.with(found.catalog, found.states);
+                T result = with(found.catalog, use);
                 if (result != null) {
                     return result;
                 }

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.inventory;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
@@ -35,10 +36,25 @@ public final class Listing implements AutoCloseable {
     public void forEach(Visitor visitor) throws FsException, IOException {
         SortedLines.Cursor cursor = lines.cursor();
         for (String line = cursor.next(); line != null; line = cursor.next()) {
-            String[] words = line.split(" ", -1);
-            visitor.visit(new ObjectStorage.Info(
-                    words[0], Long.parseLong(words[1]), Long.parseLong(words[2]), Boolean.parseBoolean(words[3]), ""));
+            visitor.visit(parse(line));
         }
+    }
+
+    /**
+     * Returns an object by its name, in any order; null if the listing lacks it. No cursor may be open at the first
+     * call.
+     */
+    public ObjectStorage.@Nullable Info find(String name) throws IOException {
+        return lines.startingWith(name + " ").stream()
+                .map(Listing::parse)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static ObjectStorage.Info parse(String line) {
+        String[] words = line.split(" ", -1);
+        return new ObjectStorage.Info(
+                words[0], Long.parseLong(words[1]), Long.parseLong(words[2]), Boolean.parseBoolean(words[3]), "");
     }
 
     public Names names() throws IOException {

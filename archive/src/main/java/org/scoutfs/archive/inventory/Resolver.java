@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CombinedMoves;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.MovedObjects;
@@ -40,6 +42,56 @@ public final class Resolver {
      */
     private final SequencedMap<String, Map<CopyLocation.Part, String>> indexes =
             new LinkedHashMap<>(MAX_INDEXES, 0.75f, true);
+
+    /** The packs and lists of the store, as it has them now. */
+    private final View present = new View() {
+        @Override
+        public ObjectStorage.@Nullable Info info(String pack) throws IOException {
+            return pack(pack).info;
+        }
+
+        @Override
+        public CopyLocation.@Nullable Part next(CopyLocation.Part part) throws IOException {
+            return list(part.object()).get(part.offset());
+        }
+    };
+
+    private interface View {
+        ObjectStorage.@Nullable Info info(String pack) throws IOException;
+
+        /** Returns where a copy has moved next; null if no list says that. */
+        CopyLocation.@Nullable Part next(CopyLocation.Part part) throws IOException;
+    }
+
+    /** The packs as a listing has them, and the lists of whole folders. It makes no request for a former pack. */
+    private static final class Listed implements View {
+        private final Listing contents;
+        private final CombinedMoves moves;
+        private final Map<String, Optional<ObjectStorage.Info>> found = new HashMap<>();
+
+        Listed(Listing contents, CombinedMoves moves) throws IOException {
+            this.contents = contents;
+            this.moves = moves;
+            // The first search sorts the listing.
+            ObjectStorage.Info _ = contents.find("");
+        }
+
+        @Override
+        public ObjectStorage.@Nullable Info info(String pack) throws IOException {
+            if (found.size() > MAX_LISTS) {
+                found.clear();
+            }
+            if (!found.containsKey(pack)) {
+                found.put(pack, Optional.ofNullable(contents.find(pack)));
+            }
+            return Objects.requireNonNull(found.get(pack)).orElse(null);
+        }
+
+        @Override
+        public CopyLocation.@Nullable Part next(CopyLocation.Part part) throws IOException {
+            return moves.next(part);
+        }
+    }
 
     private record Pack(ObjectStorage.@Nullable Info info, SortedMap<Long, CopyLocation.Part> moved) {}
 
@@ -78,6 +130,7 @@ public final class Resolver {
      * @param lists the listing of {@code moved/}
      */
     public void locate(Inventory inventory, Listing contents, Listing lists) throws IOException {
+        View view = new Listed(contents, new CombinedMoves(store));
         Listing.Names objects = contents.names();
         Listing.Names listed = lists.names();
         Inventory.Cursor needs = inventory.cursor();
@@ -89,19 +142,14 @@ public final class Resolver {
             boolean found = objects.contains(object);
             CopyLocation.Part first = need.location().in();
             if (first != null && listed.contains(MovedObjects.PREFIX + object)) {
-                addMoves(need, first, inventory);
-                found = leadsTo(first, need.record().object().digest());
+                List<CopyLocation.Part> chain = chainFrom(first, view);
+                for (CopyLocation.Part part : chain.subList(1, chain.size())) {
+                    inventory.add(need.movedTo(part));
+                }
+                found = leadsTo(chain, need.record().object().digest(), view);
             }
             if (!found) {
                 inventory.add(need.unresolved());
-            }
-        }
-    }
-
-    private void addMoves(Need need, CopyLocation.Part first, Inventory inventory) throws IOException {
-        for (CopyLocation.Part part : chainFrom(first)) {
-            if (!part.equals(first)) {
-                inventory.add(need.movedTo(part));
             }
         }
     }
@@ -116,8 +164,8 @@ public final class Resolver {
             return false;
         }
         return named.equals(packed.in())
-                || chainFrom(named).contains(packed.in())
-                || !leadsTo(named, packed.name().digest());
+                || chainFrom(named, present).contains(packed.in())
+                || !leadsTo(chainFrom(named, present), packed.name().digest(), present);
     }
 
     private Pack pack(String name) throws IOException {
@@ -151,11 +199,11 @@ public final class Resolver {
      * Returns a location and all locations that its contents were moved to afterwards. After a killed prune, more than
      * one of them may exist.
      */
-    private List<CopyLocation.Part> chainFrom(CopyLocation.Part first) throws IOException {
+    private static List<CopyLocation.Part> chainFrom(CopyLocation.Part first, View view) throws IOException {
         List<CopyLocation.Part> chain = new ArrayList<>();
         for (CopyLocation.Part part = first;
                 part != null && chain.size() <= MovedObjects.MAX_HOPS;
-                part = list(part.object()).get(part.offset())) {
+                part = view.next(part)) {
             chain.add(part);
         }
         return chain;
@@ -164,8 +212,8 @@ public final class Resolver {
     /** Returns whether the list of a pack's moves still leads to any pack that exists. */
     public boolean leadsToPack(String from) throws IOException {
         for (CopyLocation.Part first : list(from).values()) {
-            for (CopyLocation.Part part : chainFrom(first)) {
-                if (pack(part.object()).info != null) {
+            for (CopyLocation.Part part : chainFrom(first, present)) {
+                if (present.info(part.object()) != null) {
                     return true;
                 }
             }
@@ -177,11 +225,11 @@ public final class Resolver {
      * Returns whether following the moves from a location leads to the expected contents. A damaged move list may point
      * to the wrong bytes of a pack, which the pack's index reveals.
      */
-    private boolean leadsTo(CopyLocation.Part first, String digest) throws IOException {
-        for (CopyLocation.Part part : chainFrom(first)) {
-            ObjectStorage.Info pack = pack(part.object()).info;
+    private boolean leadsTo(List<CopyLocation.Part> chain, String digest, View view) throws IOException {
+        for (CopyLocation.Part part : chain) {
+            ObjectStorage.Info pack = view.info(part.object());
             if (pack != null) {
-                Map<CopyLocation.Part, String> index = part.equals(first) ? Map.of() : index(pack);
+                Map<CopyLocation.Part, String> index = part.equals(chain.getFirst()) ? Map.of() : index(pack);
                 return index.isEmpty() || digest.equals(index.get(part));
             }
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.gate.Gate;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -22,6 +23,7 @@ final class Deletions {
     private final Report report;
     private final Gate gate;
     private final Guard guard;
+    private final SortedLines deleted;
     private final boolean dryRun;
     private final List<Entry> batch = new ArrayList<>();
     private final Set<String> givenUp = new HashSet<>();
@@ -43,7 +45,9 @@ final class Deletions {
      */
     record Entry(ObjectStorage.Info object, long objects, long bytes, long moved) {}
 
-    Deletions(ArchiveStore store, Gate gate, Report report, Guard guard, boolean dryRun) {
+    /** @param deleted receives the names of deleted contents, as {@link Survey} has them */
+    Deletions(ArchiveStore store, Gate gate, Report report, Guard guard, boolean dryRun, SortedLines deleted) {
+        this.deleted = deleted;
         this.gate = gate;
         this.store = store;
         this.report = report;
@@ -91,7 +95,9 @@ final class Deletions {
                 return;
             }
         }
-        entries.forEach(this::count);
+        for (Entry entry : entries) {
+            count(entry);
+        }
     }
 
     /** Throws if prune's decisions to delete objects are no longer valid, for example because an agent has started. */
@@ -109,7 +115,10 @@ final class Deletions {
                 .toList();
     }
 
-    private void count(Entry entry) {
+    private void count(Entry entry) throws IOException {
+        if (ObjectStorage.isContents(entry.object.name())) {
+            deleted.add(entry.object.name() + " ");
+        }
         if (entry.objects + entry.moved > 0) {
             report.removed(entry);
         }

@@ -2,12 +2,16 @@ package org.scoutfs.archive.prune;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.Listing;
 import org.scoutfs.archive.inventory.Resolver;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CombinedMoves;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.ReadTimes;
@@ -49,36 +53,54 @@ final class Orphans {
      * Removes the separately stored checksum tables ({@code tables/}) and the verification times of objects that are
      * gone. A table is written after its object and removed after it, so that a cold pack never loses its index.
      */
-    void removeTables() throws FsException, IOException {
-        try (Listing contents = new Listing(memoryBytes)) {
-            for (String folder : ObjectStorage.CONTENTS) {
-                contents.add(store.storage(), folder);
+    void removeTables(Survey survey, long cutOff) throws FsException, IOException {
+        Listing.Names listed = survey.contents().names();
+        SortedLines.Cursor deleted = survey.deleted().cursor();
+        forEach(ObjectStorage.TABLES, table -> {
+            String object = table.name().substring(ObjectStorage.TABLES.length());
+            // A recent table may belong to a new object with the name of a deleted one.
+            boolean wasDeleted = deleted.seek(object + " ");
+            if (wasDeleted && table.modifiedSeconds() <= cutOff
+                    || (wasDeleted || !listed.contains(object))
+                            && store.storage().info(object) == null) {
+                deletions.addUncounted(table);
             }
-            Listing.Names present = contents.names();
-            forEach(ObjectStorage.TABLES, table -> {
-                String object = table.name().substring(ObjectStorage.TABLES.length());
-                if (!present.contains(object) && store.storage().info(object) == null) {
-                    deletions.addUncounted(table);
-                }
-            });
-            removeReadTimes(contents.names());
-        }
+        });
+        removeReadTimes(survey);
     }
 
     /**
      * Removes the verification times of objects that are gone. Those of a pack whose contents have moved stay, because
      * records still refer to that pack.
      */
-    private void removeReadTimes(Listing.Names present) throws FsException, IOException {
+    private void removeReadTimes(Survey survey) throws FsException, IOException {
+        Listing.Names listed = survey.contents().names();
+        Listing.Names moved = survey.lists().names();
+        SortedLines.Cursor deleted = survey.deleted().cursor();
         forEach(ReadTimes.PREFIX, list -> {
             String name = list.name().substring(ReadTimes.PREFIX.length());
+            // The store is asked only about what is new or was deleted since it was listed.
             boolean needed = name.startsWith(PackWriter.PREFIX)
-                    ? present.contains(name) || store.storage().info(MovedObjects.PREFIX + name) != null
-                    : !FOLDER.matcher(name).matches() || present.containsFolder(name);
+                    ? listed.contains(name) && !deleted.seek(name + " ")
+                            || moved.contains(MovedObjects.PREFIX + name)
+                            || store.storage().info(MovedObjects.PREFIX + name) != null
+                            || store.storage().info(name) != null
+                    : !FOLDER.matcher(name).matches()
+                            || listed.containsFolder(name) && !deleted.seek(name + "/")
+                            || hasObjects(name + "/");
             if (!needed) {
                 deletions.addUncounted(list);
             }
         });
+    }
+
+    private boolean hasObjects(String folder) throws IOException {
+        boolean[] found = {false};
+        store.storage().forEach(folder, _ -> {
+            found[0] = true;
+            return false;
+        });
+        return found[0];
     }
 
     /**
@@ -88,12 +110,22 @@ final class Orphans {
     void removeMoveLists(Inventory states, Resolver resolver) throws FsException, IOException {
         resolver.clearCaches();
         Inventory.Cursor named = states.cursor();
+        Set<String> folders = new TreeSet<>();
         forEach(MovedObjects.PREFIX, list -> {
             String pack = list.name().substring(MovedObjects.PREFIX.length());
+            folders.add(CombinedMoves.folderOf(pack));
             if (!named.needsObject(pack) && !resolver.leadsToPack(pack)) {
                 deletions.addUncounted(list);
             }
         });
+        try {
+            for (String folder : folders) {
+                new CombinedMoves(store).save(folder);
+            }
+        } catch (IOException e) {
+            // A full store takes no copy of its lists, which are then read one by one.
+            store.checkPresent();
+        }
     }
 
     /**

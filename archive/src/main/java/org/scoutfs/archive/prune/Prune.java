@@ -302,7 +302,7 @@ public final class Prune {
                 next.checkNoAgentStarted();
                 lock.check();
             };
-            Deletions deletions = new Deletions(store, gate, report, guard, options.dryRun());
+            Deletions deletions = new Deletions(store, gate, report, guard, options.dryRun(), survey.deleted());
             try (Sweep sweep = new Sweep(run, survey, next, deletions, alone)) {
                 sweeper.sweep(new Sweeper.Job(
                         store, sweep, report, cutOff, besideAgent ? now : 0, options.dryRun(), memoryBytes));
@@ -312,7 +312,7 @@ public final class Prune {
             Orphans orphans = new Orphans(store, deletions, memoryBytes);
             orphans.removeTemporaries(Math.min(cutOff, now - Leftovers.OTHERS_SECONDS));
             if (lock.isTaken()) {
-                orphans.removeTables();
+                orphans.removeTables(survey, now - 1);
                 orphans.removeMoveLists(survey.inventory(), survey.resolver());
                 orphans.removeGivenUpNotes(survey.inventory(), now);
                 gate.finish();

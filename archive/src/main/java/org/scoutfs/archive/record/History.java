@@ -273,9 +273,7 @@ public final class History {
                         stored.position().again());
         dropped = lost.size();
         lost.addAll(from.again());
-        return dropped > MAX_DROPPED
-                ? StorePosition.START
-                : new StorePosition(from.seq(), from.ino(), new TreeSet<>(lost), from.skipped());
+        return dropped > MAX_DROPPED ? StorePosition.START : from.with(new TreeSet<>(lost), from.skipped());
     }
 
     /** Returns for how many files the last {@link #begin} found that the copy in their record was missing. */

@@ -1,15 +1,16 @@
 package org.scoutfs.archive.record;
 
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.ListedCopies;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -32,10 +33,12 @@ public final class RecordCheck {
 
     private final Volume volume;
     private final ArchiveStore store;
+    private final ListedCopies listed;
 
     public RecordCheck(Volume volume, ArchiveStore store) {
         this.volume = volume;
         this.store = store;
+        this.listed = new ListedCopies(store);
     }
 
     /**
@@ -55,12 +58,11 @@ public final class RecordCheck {
                 return dropped;
             }
             List<Long> inos = batch.stream().map(SeqEntry::ino).toList();
-            dropped.addAll(check(
+            dropped.addAll(
                     indexes == null
-                            ? inos
-                            : indexes.facts(inos, false, (_, _) -> {}).stream()
+                            ? check(inos)
+                            : checkFiles(indexes.facts(inos, false, (_, _) -> {}).stream()
                                     .filter(file -> isRecent(file, seconds))
-                                    .map(FileFacts::ino)
                                     .toList()));
             next = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
         }
@@ -74,21 +76,29 @@ public final class RecordCheck {
                         : record.archivedSeconds() >= seconds);
     }
 
+    /** Checks files like {@link #check}, and opens only those whose copies are not in the listings of the store. */
+    public Set<Long> checkFiles(List<FileFacts> files) throws FsException, IOException {
+        List<Long> doubtful = new ArrayList<>();
+        for (FileFacts file : files) {
+            ArchiveRecord record = ArchiveRecord.of(file, store);
+            if (record == null ? NONE.equals(file.attribute(store.recordName())) : damageOf(record) != null) {
+                doubtful.add(file.ino());
+            }
+        }
+        return check(doubtful);
+    }
+
     /**
      * Checks that the copies in the records of these files exist. Returns the files whose records were dropped because
      * of a missing copy, now or in an earlier, interrupted check.
      */
     public Set<Long> check(List<Long> inos) throws FsException, IOException {
-        Set<String> presentPacks = new HashSet<>();
         Set<Long> dropped = new TreeSet<>();
         for (long ino : inos) {
             try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
                 String text = file.record(store.recordName());
                 ArchiveRecord record = ArchiveRecord.parseIfOwn(text, ino, store);
-                if (record == null
-                        ? NONE.equals(text)
-                        : !presentPacks.contains(record.location().object())
-                                && dropIfMissing(file, text, record, presentPacks)) {
+                if (record == null ? NONE.equals(text) : dropIfMissing(file, text, record)) {
                     dropped.add(ino);
                 }
             } catch (FsException e) {
@@ -102,22 +112,28 @@ public final class RecordCheck {
         return dropped;
     }
 
-    private boolean dropIfMissing(
-            VolumeFile file, @Nullable String text, ArchiveRecord record, Set<String> presentPacks)
+    private boolean dropIfMissing(VolumeFile file, @Nullable String text, ArchiveRecord record)
             throws FsException, IOException {
+        DamagedObjectException damage = damageOf(record);
+        if (damage != null && file.state().offline() == 0) {
+            return file.replaceRecord(new RecordChange(record.object().ino(), store.recordName(), text, NONE));
+        }
+        if (damage != null) {
+            DamagedCopies.note(volume, store, record, damage);
+        }
+        return false;
+    }
+
+    private @Nullable DamagedObjectException damageOf(ArchiveRecord record) throws IOException {
         try {
-            String object = store.inspect(record.location()).name();
-            if (object.startsWith(PackWriter.PREFIX)) {
-                presentPacks.add(object);
+            if (listed.find(record.location()) == ListedCopies.Found.UNKNOWN) {
+                ObjectStorage.Info _ = store.inspect(record.location());
             }
         } catch (DamagedObjectException e) {
-            if (file.state().offline() == 0) {
-                return file.replaceRecord(new RecordChange(record.object().ino(), store.recordName(), text, NONE));
-            }
-            DamagedCopies.note(volume, store, record, e);
+            return e;
         } catch (ObjectException e) {
             // Keep the record: the copy may be sound, and is read back before any release.
         }
-        return false;
+        return null;
     }
 }

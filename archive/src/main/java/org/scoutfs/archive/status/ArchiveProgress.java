@@ -13,6 +13,7 @@ import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.UnreadMedium;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
@@ -128,9 +129,18 @@ public record ArchiveProgress(
         String unverified = verification == null
                 ? ""
                 : verification.problem(clock.wallTime().seconds());
+        Map<String, String> archiver = reportOfArchiver(
+                agent == Agent.RUNNING ? reported : List.of(), clock.wallTime().seconds());
         if (unverified.isEmpty() && verification != null) {
-            unverified = store.layout()
-                    .unreadMedia(verification.maxAgeSeconds(), clock.wallTime().seconds());
+            // Only without the agent's report are the records of all cartridges read.
+            UnreadMedium oldest = UnreadMedium.of(archiver);
+            unverified = oldest == null
+                    ? store.layout()
+                            .unreadMedia(
+                                    verification.maxAgeSeconds(),
+                                    clock.wallTime().seconds())
+                    : oldest.problem(
+                            verification.maxAgeSeconds(), clock.wallTime().seconds());
         }
         ArchiveProgress progress = new ArchiveProgress(
                 store.id(),
@@ -139,11 +149,7 @@ public record ArchiveProgress(
                 troubles(store, reported, clock.wallTime().seconds()),
                 Cold.of(reported, clock.wallTime().seconds()),
                 verification,
-                store.layout().needsDrives()
-                        ? reportOfArchiver(
-                                agent == Agent.RUNNING ? reported : List.of(),
-                                clock.wallTime().seconds())
-                        : null,
+                store.layout().needsDrives() ? archiver : null,
                 Rates.of(reported, clock.wallTime().seconds()),
                 store.space());
         return unverified.isEmpty() ? progress : progress.with(ArchiveTrouble.UNVERIFIED, unverified);

@@ -83,6 +83,15 @@ public record StrandedFiles(String stores, @Nullable SeqEntry next, long count, 
     }
 
     /**
+     * Returns this result with only some of its first files left. If it has no name for the others any more, the search
+     * starts again.
+     */
+    StrandedFiles withFirst(List<Long> left) {
+        long fewer = count - first.size() + left.size();
+        return left.isEmpty() && fewer > 0 ? start(stores) : new StrandedFiles(stores, next, fewer, left);
+    }
+
+    /**
      * Returns this result with more files added.
      *
      * @param after where the search resumes; null if these were the last files

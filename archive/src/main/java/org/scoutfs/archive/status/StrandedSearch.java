@@ -57,10 +57,14 @@ public final class StrandedSearch {
             if (!now.equals(before)) {
                 now.write(volume);
             }
-            if (!report(now) && now.next() == null) {
+            List<Long> left = report(now);
+            if (left.size() < now.first().size() && now.next() == null) {
                 // Some of the files that were found have since been removed, or staged from a store that was named by
-                // hand, so the search starts again.
-                state = StrandedFiles.start(now.stores());
+                // hand.
+                StrandedFiles fewer = now.withFirst(left);
+                state = fewer;
+                fewer.write(volume);
+                dueNanos = context.clock().nanoTime();
                 return true;
             }
         }
@@ -94,7 +98,7 @@ public final class StrandedSearch {
      * Reports the files that a result lists, and returns whether all of them still have their contents only in unused
      * stores.
      */
-    private boolean report(StrandedFiles result) throws FsException {
+    private List<Long> report(StrandedFiles result) throws FsException {
         List<FileStatus> files = stranded(result.first());
         AgentTroubles troubles = context.log().troubles();
         Set<Long> over = new HashSet<>(reported);
@@ -112,7 +116,7 @@ public final class StrandedSearch {
         }
         over.forEach(ino -> troubles.clear(ArchiveTrouble.LOST, ino));
         reported.removeAll(over);
-        return files.size() == result.first().size();
+        return files.stream().map(FileStatus::ino).toList();
     }
 
     private String advice(FileStatus file) {

@@ -85,6 +85,8 @@ public final class MovedObjects {
             return false;
         }
         all.putAll(locations);
+        // The listing may not show a change within the same second.
+        storage.delete(List.of(CombinedMoves.nameFor(CombinedMoves.folderOf(pack))));
         write(pack, all);
         return true;
     }

@@ -23,7 +23,12 @@ import org.scoutfs.cli.output.Amounts;
  * @param activeSeconds the Unix time at which a run last made progress in reading, or ended normally
  */
 public record VerifyState(
-        String history, long maxAgeSeconds, long firstSeconds, long activeSeconds, Map<Part, VerifyRound> rounds) {
+        String history,
+        long maxAgeSeconds,
+        long firstSeconds,
+        long activeSeconds,
+        Map<Part, VerifyRound> rounds,
+        VerifyPace pace) {
     private static final String NAME = "verification";
 
     /** How long verification may be idle before that is reported. Its timer normally runs it each day. */
@@ -56,6 +61,15 @@ public record VerifyState(
         rounds = Map.copyOf(rounds);
     }
 
+    public VerifyState(
+            String history, long maxAgeSeconds, long firstSeconds, long activeSeconds, Map<Part, VerifyRound> rounds) {
+        this(history, maxAgeSeconds, firstSeconds, activeSeconds, rounds, VerifyPace.NONE);
+    }
+
+    public VerifyState with(VerifyPace other) {
+        return new VerifyState(history, maxAgeSeconds, firstSeconds, activeSeconds, rounds, other);
+    }
+
     public @Nullable VerifyRound round(Part part) {
         return rounds.get(part);
     }
@@ -68,29 +82,72 @@ public record VerifyState(
     public VerifyState with(Part part, @Nullable VerifyRound round) {
         Map<Part, VerifyRound> all = new HashMap<>(rounds);
         all.compute(part, (_, _) -> round);
-        return new VerifyState(history, maxAgeSeconds, firstSeconds, activeSeconds, all);
+        return new VerifyState(history, maxAgeSeconds, firstSeconds, activeSeconds, all, pace);
     }
 
     public VerifyState activeAt(long seconds) {
-        return new VerifyState(history, maxAgeSeconds, firstSeconds, seconds, rounds);
+        return new VerifyState(history, maxAgeSeconds, firstSeconds, seconds, rounds, pace);
     }
 
     /**
      * Returns a phrase that says why an administrator has to act; empty if verification keeps up, or no limit was set.
      */
     public String problem(long nowSeconds) {
-        VerifyRound complete = round(Part.READ);
-        long age = nowSeconds - (complete == null ? firstSeconds : complete.beganSeconds());
+        long age = nowSeconds - oldestSeconds();
         if (maxAgeSeconds == 0) {
             return "";
         }
         if (nowSeconds - activeSeconds > MAX_IDLE_SECONDS) {
             return "it has not run for " + Amounts.longDuration(nowSeconds - activeSeconds);
         }
-        return age <= maxAgeSeconds
+        if (age > maxAgeSeconds) {
+            return "some copies were not verified for " + Amounts.longDuration(age) + ", and the limit is "
+                    + Amounts.longDuration(maxAgeSeconds);
+        }
+        VerifyRound search = round(Part.SEARCH);
+        if (search != null && nowSeconds - search.beganSeconds() > MAX_IDLE_SECONDS) {
+            return "the search for missing objects has not got to its end for "
+                    + Amounts.longDuration(nowSeconds - search.beganSeconds()) + ": let a run finish";
+        }
+        return budgetProblem();
+    }
+
+    /**
+     * Returns when the copy was read that has waited longest: the one that is next, unless the current round has taken
+     * longer.
+     */
+    private long oldestSeconds() {
+        VerifyRound complete = round(Part.READ);
+        VerifyRound reading = round(Part.READING);
+        if (complete == null) {
+            return firstSeconds;
+        }
+        return reading == null
+                ? complete.beganSeconds()
+                : Math.min(
+                        reading.beganSeconds(),
+                        pace.reachedSeconds(complete, reading.next().seq()));
+    }
+
+    private String budgetProblem() {
+        VerifyRound searched = round(Part.SEARCHED);
+        VerifyRound read = rounds.getOrDefault(Part.READ, round(Part.READING));
+        // Some storage classes do not show in a listing that they are cold, and then the search overrates what has to
+        // be read.
+        if (searched == null
+                || pace.budgetBytes() == 0
+                || pace.periodSeconds() == 0
+                || read != null && read.counts().cold() > searched.counts().cold()) {
+            return "";
+        }
+        long bytes = searched.counts().bytes();
+        long runs = Math.ceilDiv(bytes, pace.budgetBytes());
+        long allowed = Math.max(1, maxAgeSeconds / pace.periodSeconds());
+        return runs <= allowed
                 ? ""
-                : "some copies were not verified for " + Amounts.longDuration(age) + ", and the limit is "
-                        + Amounts.longDuration(maxAgeSeconds);
+                : "with a budget of " + Amounts.bytes(pace.budgetBytes()) + ", reading all " + Amounts.bytes(bytes)
+                        + " takes " + runs + " runs, and the limit is " + Amounts.longDuration(maxAgeSeconds)
+                        + ": raise --budget to at least " + Amounts.bytes(Math.ceilDiv(bytes, allowed));
     }
 
     /** Reads the progress from a store. Returns null if verification has never run. */
@@ -114,10 +171,11 @@ public record VerifyState(
                 number(lines, "max_age"),
                 number(lines, "first"),
                 number(lines, "active"),
-                rounds);
+                rounds,
+                VerifyPace.parse(lines));
     }
 
-    private static long number(Map<String, String> lines, String name) {
+    static long number(Map<String, String> lines, String name) {
         String value = lines.getOrDefault(name, "");
         return value.matches("\\d{1,15}") ? Long.parseLong(value) : 0;
     }
@@ -131,6 +189,6 @@ public record VerifyState(
                 text.append(part.word() + " " + round.text() + "\n");
             }
         }
-        storage.put(NAME, text.toString().getBytes(US_ASCII));
+        storage.put(NAME, (text + pace.text()).getBytes(US_ASCII));
     }
 }

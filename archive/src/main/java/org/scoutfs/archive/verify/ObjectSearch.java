@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.ListedCopies;
 import org.scoutfs.archive.store.MovedObjects.Located;
 import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.UnreadableObjectException;
@@ -29,7 +31,7 @@ final class ObjectSearch {
 
     private final ArchiveStore store;
     private final LinkedHashMap<String, ObjectStorage.Info> sound = new LinkedHashMap<>();
-    private long objects;
+    private final ListedCopies listed;
 
     /** A copy that failed the check, with the reason. */
     record Lost<T>(T copy, ObjectException why) {}
@@ -48,11 +50,23 @@ final class ObjectSearch {
 
     ObjectSearch(ArchiveStore store) {
         this.store = store;
+        this.listed = new ListedCopies(store);
     }
 
-    /** Returns the number of objects that the store was asked about. */
-    long objects() {
-        return objects;
+    /**
+     * Checks copies like {@link #find}, but asks the store only about those that its listings lack. The checksums of
+     * cold objects are not compared.
+     */
+    <T> Found<T> findInListings(Collection<T> copies, Function<T, CopyLocation> placeOf) throws IOException {
+        Map<ListedCopies.Found, List<T>> sorted = new EnumMap<>(ListedCopies.Found.class);
+        for (T copy : copies) {
+            sorted.computeIfAbsent(listed.find(placeOf.apply(copy)), _ -> new ArrayList<>())
+                    .add(copy);
+        }
+        Found<T> found = find(sorted.getOrDefault(ListedCopies.Found.UNKNOWN, List.of()), placeOf);
+        found.warm.addAll(sorted.getOrDefault(ListedCopies.Found.WARM, List.of()));
+        found.cold.addAll(sorted.getOrDefault(ListedCopies.Found.COLD, List.of()));
+        return found;
     }
 
     /**
@@ -99,13 +113,12 @@ final class ObjectSearch {
      */
     private <T> void checkUnpacked(Collection<T> copies, Function<T, CopyLocation> placeOf, Found<T> found)
             throws IOException {
-        String last = "";
+
         for (T copy : copies.stream()
                 .sorted(Comparator.comparing(one -> placeOf.apply(one).object()))
                 .toList()) {
             CopyLocation location = placeOf.apply(copy);
-            objects += location.object().equals(last) ? 0 : 1;
-            last = location.object();
+
             try {
                 (store.inspect(location).cold() ? found.cold : found.warm).add(copy);
             } catch (ObjectException e) {
@@ -127,7 +140,7 @@ final class ObjectSearch {
         ObjectStorage.Info info = sound.get(name);
         try {
             if (info == null || info.bytes() < end(last)) {
-                objects++;
+
                 info = store.inspect(last.now());
             }
         } catch (ObjectException e) {

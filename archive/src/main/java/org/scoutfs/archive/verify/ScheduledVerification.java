@@ -2,19 +2,24 @@ package org.scoutfs.archive.verify;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.Need;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.RewriteLimit;
+import org.scoutfs.archive.store.VerifyPace;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyRound.Counts;
 import org.scoutfs.archive.store.VerifyState;
@@ -29,9 +34,9 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * One run of verification in one store, as started by a timer. It first searches for missing objects, which is cheap,
- * and then reads copies until its budget is spent. The search and the reading each cycle through the index of contents
- * in rounds. Their positions are saved in the store after each step, or in a bucket as often as its
+ * One run of verification in one store, as started by a timer. It first searches the listings of the store for missing
+ * objects, in the order of inode numbers. Then it reads copies until its budget is spent, in rounds through the index
+ * of contents. Both positions are saved in the store after each step, or in a bucket as often as its
  * {@link RewriteLimit} allows, so a run may be killed at any time. After the files, the reading covers the copies that
  * only earlier states need. Two simultaneous runs only duplicate work. Not thread-safe.
  */
@@ -45,13 +50,7 @@ public final class ScheduledVerification {
      */
     private static final long SHARED_STEP_BYTES = 4L << 30;
 
-    /**
-     * The number of objects after which one run stops searching for missing ones. Checking this many takes some
-     * minutes. {@link #MAX_SEARCHED_FILES} limits the files likewise.
-     */
-    private static final long MAX_SEARCHED_OBJECTS = 100_000;
-
-    private static final long MAX_SEARCHED_FILES = 10_000_000;
+    private static final long DAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -59,6 +58,7 @@ public final class ScheduledVerification {
     private final Options options;
     private final Verifier verifier;
     private final RewriteLimit limit;
+    private final JobProgress progress;
     private final long beganSeconds;
     private VerifyState state;
 
@@ -97,6 +97,7 @@ public final class ScheduledVerification {
         this.clock = context.clock();
         this.options = options;
         this.limit = new RewriteLimit(store, clock);
+        this.progress = new JobProgress(context.log(), clock);
         this.verifier = new Verifier(context, store, new Verifier.Options(options.repair, options.restoreCold));
         this.beganSeconds = clock.wallTime().seconds();
         VerifyState saved = saved(store);
@@ -104,7 +105,16 @@ public final class ScheduledVerification {
         this.state = saved == null || saved.firstSeconds() == 0
                 ? new VerifyState(store.historyId(), maxAge, beganSeconds, beganSeconds, Map.of())
                 : new VerifyState(
-                        store.historyId(), maxAge, saved.firstSeconds(), saved.activeSeconds(), saved.rounds());
+                        store.historyId(),
+                        maxAge,
+                        saved.firstSeconds(),
+                        saved.activeSeconds(),
+                        saved.rounds(),
+                        saved.pace());
+        // The timer runs it each day, unless the last run shows that it runs more often.
+        VerifyRound last = state.round(Part.RUN);
+        long period = last == null ? DAY_SECONDS : Math.clamp(beganSeconds - last.beganSeconds(), 1, DAY_SECONDS);
+        state = state.with(state.pace().withBudget(options.budgetBytes, period));
     }
 
     /**
@@ -168,23 +178,48 @@ public final class ScheduledVerification {
 
     private void searchMissing() throws FsException, IOException, InterruptedException {
         VerifyRound round = resume(Part.SEARCH);
-        for (long files = 0; files < MAX_SEARCHED_FILES && verifier.searchedObjects() < MAX_SEARCHED_OBJECTS; ) {
-            List<SeqEntry> entries = next(round);
-            if (entries.isEmpty()) {
-                state = state.with(Part.SEARCH, null).with(Part.SEARCHED, round);
-                saveIfAllowed();
-                return;
+        if (round.next().seq() != 0) {
+            // An earlier release has searched in the order of changes.
+            round = new VerifyRound(clock.wallTime().seconds(), volume.stableSeq());
+        }
+        InodeSet files = new InodeSet();
+        long all = 0;
+        ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START, STEP_FILES);
+        long lastSeq = volume.stableSeq();
+        for (List<SeqEntry> entries = index.next();
+                !entries.isEmpty() && entries.getFirst().seq() <= lastSeq;
+                entries = index.next()) {
+            for (SeqEntry entry : entries) {
+                all += entry.ino() >= round.next().ino() && files.add(entry.ino()) ? 1 : 0;
             }
-            long damaged = verifier.damaged();
-            ObjectSearch.Found<CurrentCopy> found = verifier.search(
-                    CurrentCopy.of(verifier.facts(inos(entries)), store).values());
-            round = round.advance(
-                    after(entries),
-                    new Counts(found.warm().size(), 0, found.cold().size(), verifier.damaged() - damaged, 0));
+        }
+        long done = 0;
+        for (List<Long> inos = files.list(0, STEP_FILES);
+                !inos.isEmpty();
+                inos = files.list(inos.getLast() + 1, STEP_FILES)) {
+            progress.at("files searched for missing objects", done, all);
+            round = round.advance(new SeqEntry(0, inos.getLast() + 1), search(inos));
             state = state.with(Part.SEARCH, round);
             saveIfAllowed();
-            files += entries.size();
+            done += inos.size();
         }
+        state = state.with(Part.SEARCH, null).with(Part.SEARCHED, round);
+        saveIfAllowed();
+    }
+
+    /** Returns what the search has found, with the bytes that reading these copies would take of the budget. */
+    private Counts search(List<Long> inos) throws FsException, IOException, InterruptedException {
+        long damaged = verifier.damaged();
+        ObjectSearch.Found<CurrentCopy> found = verifier.searchListings(
+                CurrentCopy.of(verifier.facts(inos), store).values());
+        ReadBudget cost = new ReadBudget(Long.MAX_VALUE);
+        found.warm().forEach(copy -> cost.tryCharge(copy.file(), copy, false));
+        found.cold()
+                .forEach(copy -> cost.tryCharge(
+                        copy.file(),
+                        copy,
+                        !options.restoreCold || store.layout().needsDrives()));
+        return new Counts(found.warm().size(), cost.spentBytes(), found.cold().size(), verifier.damaged() - damaged, 0);
     }
 
     /**
@@ -207,6 +242,9 @@ public final class ScheduledVerification {
     private boolean read() throws FsException, IOException, InterruptedException {
         ReadBudget budget = new ReadBudget(options.budgetBytes);
         state = state.with(Part.READING, resume(Part.READING));
+        state = state.with(state.pace()
+                .withStep(new VerifyPace.Step(
+                        reading().next().seq(), clock.wallTime().seconds())));
         List<SeqEntry> entries = next(reading());
         while (!entries.isEmpty() && read(entries, budget)) {
             entries = next(reading());
@@ -217,7 +255,10 @@ public final class ScheduledVerification {
         if (!entries.isEmpty() || !readEarlier(budget)) {
             return false;
         }
-        state = state.with(Part.READ, reading()).with(Part.READING, null).with(Part.EARLIER, null);
+        state = state.with(Part.READ, reading())
+                .with(Part.READING, null)
+                .with(Part.EARLIER, null)
+                .with(state.pace().afterRound());
         return true;
     }
 
@@ -237,7 +278,7 @@ public final class ScheduledVerification {
             earlier.list(inventory);
             EarlierBatches copies = new EarlierBatches(inventory, earlierRound().next());
             for (List<Need> step = copies.next(); complete && !step.isEmpty(); step = copies.next()) {
-                int count = affordable(step, earlier.unread(step), budget);
+                int count = affordable(step, earlier, budget);
                 complete = count == step.size();
                 if (count > 0) {
                     stepEarlier(step.subList(0, count));
@@ -265,8 +306,13 @@ public final class ScheduledVerification {
      * Returns how many copies from the start of the list the budget covers. A run cannot stop between two copies with
      * the same position.
      */
-    private static int affordable(List<Need> step, Set<Need> unread, ReadBudget budget) {
-        for (int i = 0; i < step.size(); i++) {
+    private static int affordable(List<Need> step, EarlierVerifier earlier, ReadBudget budget) throws IOException {
+        Set<Need> unread = new HashSet<>();
+        for (int i = 0, asked = 0; i < step.size(); i++) {
+            if (i == asked) {
+                asked = askedNext(i, step.size());
+                unread.addAll(earlier.unread(step.subList(i, asked)));
+            }
             Need copy = step.get(i);
             if (!budget.tryCharge(copy, unread.contains(copy))
                     && (i == 0 || !EarlierBatches.position(copy).equals(EarlierBatches.position(step.get(i - 1))))) {
@@ -274,6 +320,14 @@ public final class ScheduledVerification {
             }
         }
         return step.size();
+    }
+
+    /**
+     * Returns up to which index the store is asked which copies are cold. A listing does not show that for all storage
+     * classes, and the budget may end soon.
+     */
+    private static int askedNext(int asked, int all) {
+        return Math.min(all, 2 * asked + 1);
     }
 
     private void stepEarlier(List<Need> copies) throws IOException {
@@ -303,11 +357,18 @@ public final class ScheduledVerification {
         Map<Long, FileFacts> files = new HashMap<>();
         facts.stream().filter(file -> !isLeftOut(file)).forEach(file -> files.put(file.ino(), file));
         Map<Long, CurrentCopy> copies = CurrentCopy.of(facts, store);
-        Set<Long> cold = verifier.unread(copies.values());
-        for (int first = 0, end = 0; first < entries.size(); first = end) {
+        Set<Long> cold = new HashSet<>();
+        for (int first = 0, end = 0, asked = 0; first < entries.size(); first = end) {
             long spent = budget.spentBytes();
             long stepBytes = verifier.hosts() == 1 ? STEP_BYTES : verifier.hosts() * SHARED_STEP_BYTES;
             for (; end < entries.size() && budget.spentBytes() - spent < stepBytes; end++) {
+                if (end == asked) {
+                    asked = askedNext(end, entries.size());
+                    cold.addAll(verifier.unread(inos(entries.subList(end, asked)).stream()
+                            .map(copies::get)
+                            .filter(Objects::nonNull)
+                            .toList()));
+                }
                 long ino = entries.get(end).ino();
                 if (!budget.tryCharge(
                         verifier.isReported(ino) ? null : files.get(ino), copies.get(ino), cold.contains(ino))) {

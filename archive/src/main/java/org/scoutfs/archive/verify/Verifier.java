@@ -93,7 +93,7 @@ public final class Verifier {
     /** The files that wait to be verified in the next batch. */
     private final List<Long> added = new ArrayList<>();
 
-    /** The files whose copies {@link #search} has reported as damaged. They are neither read nor counted again. */
+    /** The files whose copies a search has reported as damaged. They are neither read nor counted again. */
     private final Set<Long> reported = new HashSet<>();
 
     /** The damage that a search has just found for the current file, so that the store need not be asked again. */
@@ -255,7 +255,7 @@ public final class Verifier {
         copies.forEach(this::compareWithFirstCopy);
         Set<Long> done = new HashSet<>();
         if (!options.restoreCold) {
-            ObjectSearch.Found<CurrentCopy> found = search(copies);
+            ObjectSearch.Found<CurrentCopy> found = report(search.find(copies, CurrentCopy::place));
             found.lost().forEach(one -> done.add(one.copy().ino()));
             for (ObjectSearch.Lost<CurrentCopy> one : found.rewritten()) {
                 tables.countUnverified(one.why());
@@ -396,9 +396,13 @@ public final class Verifier {
      * Finds the copies whose damage shows without reading them, reports them, and repairs them if a repair was
      * requested.
      */
-    ObjectSearch.Found<CurrentCopy> search(Collection<CurrentCopy> copies)
+    ObjectSearch.Found<CurrentCopy> searchListings(Collection<CurrentCopy> copies)
             throws FsException, IOException, InterruptedException {
-        ObjectSearch.Found<CurrentCopy> found = search.find(copies, CurrentCopy::place);
+        return report(search.findInListings(copies, CurrentCopy::place));
+    }
+
+    private ObjectSearch.Found<CurrentCopy> report(ObjectSearch.Found<CurrentCopy> found)
+            throws FsException, IOException, InterruptedException {
         for (ObjectSearch.Lost<CurrentCopy> one : found.lost()) {
             long ino = one.copy().ino();
             long before = run.failed();
@@ -427,12 +431,7 @@ public final class Verifier {
                         .collect(Collectors.toSet());
     }
 
-    /** Returns how many objects {@link #search} has asked the store about. */
-    long searchedObjects() {
-        return search.objects();
-    }
-
-    /** Returns whether {@link #search} has counted the copy of a file as damaged. */
+    /** Returns whether a search has counted the copy of a file as damaged. */
     boolean isReported(long ino) {
         return reported.contains(ino);
     }
@@ -632,6 +631,11 @@ public final class Verifier {
         } catch (ColdObjectException e) {
             throw e;
         } catch (ObjectException e) {
+            VolumeFile.State now = file.state();
+            if (now.version() != state.version() || now.offline() == 0 && state.offline() > 0) {
+                // The records that the repair has read may be those of the file's next version.
+                throw new Repairer.ChangedException();
+            }
             throw new DamagedObjectException(why.getMessage() + "; not made anew: " + e.getMessage());
         }
         repaired++;

@@ -8,8 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.UnreadMedium;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecords;
+import org.scoutfs.archive.tape.cartridges.TapeData;
+import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.host.HostClock;
@@ -27,10 +30,19 @@ final class LibraryWatch {
 
     private final CartridgeRecords records;
     private final HostClock clock;
+    private final TapeData data;
     private long nextListingNanos;
+
+    /**
+     * The line about the cartridge that has waited longest for a verification, and the records that it was made from.
+     */
+    private String unreadLine = "";
+
+    private List<CartridgeRecord> unreadOf = List.of();
 
     LibraryWatch(ArchiveStore store, HostClock clock) {
         this.records = TapeStores.data(store).cartridges();
+        this.data = TapeStores.data(store);
         this.clock = clock;
         this.nextListingNanos = clock.nanoTime();
     }
@@ -92,6 +104,17 @@ final class LibraryWatch {
         List<CartridgeRecord> all = records.all();
         nextListingNanos = clock.nanoTime() + (all.isEmpty() ? LISTING_NANOS : 0);
         return all;
+    }
+
+    /** Returns the status line that spares other processes a read of the records of all cartridges. */
+    String unreadLine() throws IOException {
+        List<CartridgeRecord> all = cartridges();
+        if (!all.equals(unreadOf)) {
+            UnreadMedium oldest = UnreadCartridges.oldest(data);
+            unreadLine = oldest == null ? "" : oldest.line();
+            unreadOf = all;
+        }
+        return unreadLine;
     }
 
     private static LibraryReport.Drive drive(LibraryState.DriveState drive) {

@@ -273,7 +273,7 @@ public final class TapeWork implements Devices {
             return "";
         }
         LibraryReport report = writer.watch.report(libraries.of(store), writer.copies.queues(order.size(store)));
-        return report == null ? "" : report.lines();
+        return report == null ? "" : report.lines() + writer.watch.unreadLine();
     }
 
     /**

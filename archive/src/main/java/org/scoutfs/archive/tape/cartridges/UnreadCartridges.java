@@ -3,7 +3,8 @@ package org.scoutfs.archive.tape.cartridges;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import org.scoutfs.cli.output.Amounts;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.UnreadMedium;
 
 /** Finds the cartridges that {@code scoutfs tape verify} has not read for a long time. */
 public final class UnreadCartridges {
@@ -26,15 +27,26 @@ public final class UnreadCartridges {
      * is, or if the maximum age is 0.
      */
     public static String problem(TapeData data, long maxAgeSeconds, long nowSeconds) throws IOException {
-        long limit = nowSeconds - maxAgeSeconds;
-        for (CartridgeRecord record : maxAgeSeconds == 0 ? List.<CartridgeRecord>of() : since(data, limit)) {
-            // Also checks when the first tar file was written, because the cartridge may have been labelled long
-            // before.
-            if (record.label().labelled().seconds() < limit && data.firstWrittenSeconds(record.label()) < limit) {
-                return "the cartridge " + record.barcode() + " was not verified for more than "
-                        + Amounts.longDuration(maxAgeSeconds) + ": run 'scoutfs tape verify --older-than TIME'";
+        UnreadMedium oldest = maxAgeSeconds == 0 ? null : oldest(data);
+        return oldest == null ? "" : oldest.problem(maxAgeSeconds, nowSeconds);
+    }
+
+    /** Returns the cartridge whose contents have waited longest for a verification; null if none has contents. */
+    public static @Nullable UnreadMedium oldest(TapeData data) throws IOException {
+        UnreadMedium oldest = null;
+        for (CartridgeRecord record : since(data, Long.MAX_VALUE)) {
+            long seconds =
+                    Math.max(record.verifiedSeconds(), record.label().labelled().seconds());
+            if (oldest == null || seconds < oldest.seconds()) {
+                // The cartridge may have been labelled long before its first tar file was written.
+                seconds = record.verifiedSeconds() > 0
+                        ? seconds
+                        : Math.max(seconds, data.firstWrittenSeconds(record.label()));
+                oldest = oldest == null || seconds < oldest.seconds()
+                        ? new UnreadMedium(record.barcode(), seconds)
+                        : oldest;
             }
         }
-        return "";
+        return oldest;
     }
 }

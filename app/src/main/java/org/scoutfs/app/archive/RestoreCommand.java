@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFilesCommand;
 import org.scoutfs.app.offline.MkfsCommand;
@@ -19,6 +21,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.archive.restore.RebuiltStores;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.RestoreStores;
@@ -39,6 +42,7 @@ import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
+import org.scoutfs.catalog.VolumeRestore;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.command.Parsers;
@@ -181,6 +185,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private boolean allowSmall;
 
     private volatile Step step = Step.READING;
+    private volatile long stateSeconds;
 
     /**
      * The fsid of the lost volume, taken from the store with the newest state. Another store may have missed an earlier
@@ -231,15 +236,23 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (one) {
             return restore();
         }
-        Thread onSignal = new Thread(() -> remark("interrupted; " + step.advice), "restore-signal");
+        Thread onSignal = new Thread(() -> remark("interrupted; " + advice()), "restore-signal");
         Runtime.getRuntime().addShutdownHook(onSignal);
         try {
             return restore();
         } finally {
             if (tryRemoveHook(onSignal) && step == Step.FILLING) {
-                remark(step.advice);
+                remark(advice());
             }
         }
+    }
+
+    private String advice() {
+        return step.advice
+                + (step == Step.FILLING
+                        ? "; with --at @" + stateSeconds
+                                + " it goes on where this one has stopped, also if the stores get newer states"
+                        : "");
     }
 
     /**
@@ -361,9 +374,20 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             SuperBlock former = catalog.lookup(state).superBlock();
             log.plain("restoring the volume with fsid %016x as it was at %s"
                     .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
-            RestorePlan plan = RestorePlan.ofVolume(opened, catalog, state);
+            stateSeconds = state.unixSeconds();
+            JobProgress progress = new JobProgress(log, host.clock());
+            RestorePlan plan = RestorePlan.ofVolume(
+                    opened, catalog, state, (done, all) -> progress.at("step 1 of 3, inodes checked", done, all));
+            Made resumed = force && UnfinishedDataDevice.isUnfinished(devices.getLast())
+                    ? resume(host, plan, former, log, progress)
+                    : null;
+            if (resumed != null) {
+                return resumed;
+            }
             formatDevices(former);
-            return fill(host, plan, former, log);
+            try (Mount mount = mount(host)) {
+                return Objects.requireNonNull(fill(host, mount, plan, former, log, progress, false));
+            }
         });
         run(new SuperBlockCommands.QuorumConfigChange(), quorumArguments(made.former));
         UnfinishedDataDevice.finish(devices.getLast());
@@ -405,35 +429,65 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     /**
-     * Mounts the new volume, and fills it according to the plan.
+     * Goes on with the volume that an earlier restore has left unfinished. Returns null if that has to be formatted
+     * again.
+     */
+    private @Nullable Made resume(Host host, RestorePlan plan, SuperBlock former, AgentLog log, JobProgress progress)
+            throws FsException, IOException {
+        Mount mount;
+        try {
+            mount = mount(host);
+        } catch (FsException e) {
+            remark("the unfinished volume cannot be opened, so the restore begins again: " + Reason.of(e));
+            return null;
+        }
+        try (mount) {
+            step = Step.FILLING;
+            Made made = fill(host, mount, plan, former, log, progress, true);
+            remark(
+                    made == null
+                            ? "the unfinished volume is of another state or of other stores, or has no files yet, so"
+                                    + " the restore begins again"
+                            : "went on with the volume that an earlier restore has left unfinished");
+            return made;
+        }
+    }
+
+    /**
+     * Fills the new volume according to the plan.
      *
+     * @return null if it cannot be resumed
      * @throws IOException only if the catalog cannot be read
      */
-    private Made fill(Host host, RestorePlan plan, SuperBlock former, AgentLog log) throws FsException, IOException {
+    private @Nullable Made fill(
+            Host host,
+            Mount mount,
+            RestorePlan plan,
+            SuperBlock former,
+            AgentLog log,
+            JobProgress shown,
+            boolean resumes)
+            throws FsException, IOException {
         Path meta = devices.getFirst();
-        try (Mount mount = mount(host)) {
-            Volume volume =
-                    new EmbeddedVolume(host, mount, () -> FileDevice.open(meta, Access.READ_ONLY, Sharing.SHARED));
-            Result result = VolumeFromStore.fill(
-                    plan,
-                    mount.vfs(),
-                    volume,
-                    (done, all) -> log.progress(
-                            all == 0
-                                    ? "%,d inodes counted".formatted(done)
-                                    : "%,d of %,d inodes restored".formatted(done, all)),
-                    file -> log.plain(line(file)));
-            if (!drill) {
-                Ownership.markSuccessor(volume, lostFsid);
-            }
-            ArchiveSettings settings = plan.stores().settings();
-            ArchiveSettings.change(
-                    volume, host.clock(), present -> present.stores().isEmpty() ? settings : present);
-            boolean unstaged = stage && !stageAll(new ArchiveContext(volume, plan.stores(), log));
-            List<String> ruleRemarks = RestoredRules.remarks(
-                    StoredRules.read(volume), plan.stores().all(), settings);
-            return new Made(mount.fsid(), plan.state(), former, result, unstaged, ruleRemarks);
+        Volume volume = new EmbeddedVolume(host, mount, () -> FileDevice.open(meta, Access.READ_ONLY, Sharing.SHARED));
+        VolumeRestore.Progress progress = (done, all) ->
+                shown.at(all == 0 ? "step 2 of 3, inodes sorted" : "step 3 of 3, inodes restored", done, plan.inodes());
+        Consumer<RestorePlan.Listed> listed = file -> log.plain(line(file));
+        Result result = resumes
+                ? VolumeFromStore.resume(plan, mount.vfs(), volume, progress, listed)
+                : VolumeFromStore.fill(plan, mount.vfs(), volume, progress, listed);
+        if (result == null) {
+            return null;
         }
+        if (!drill) {
+            Ownership.markSuccessor(volume, lostFsid);
+        }
+        ArchiveSettings settings = plan.stores().settings();
+        ArchiveSettings.change(volume, host.clock(), present -> present.stores().isEmpty() ? settings : present);
+        boolean unstaged = stage && !stageAll(new ArchiveContext(volume, plan.stores(), log));
+        List<String> ruleRemarks =
+                RestoredRules.remarks(StoredRules.read(volume), plan.stores().all(), settings);
+        return new Made(mount.fsid(), plan.state(), former, result, unstaged, ruleRemarks);
     }
 
     private void remarkOnGivenUp(StoreSet opened) {

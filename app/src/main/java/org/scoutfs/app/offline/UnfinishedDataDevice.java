@@ -58,6 +58,16 @@ public final class UnfinishedDataDevice implements BlockDevice {
         }
     }
 
+    /** Whether a path is the data device of a volume that was never finished. */
+    public static boolean isUnfinished(Path dataPath) {
+        try (BlockDevice data = OfflineDevices.open("data", dataPath, Access.READ_ONLY, Sharing.SHARED)) {
+            return isSuper(VolumeLayout.SUPER_OFFSET, OfflineDevices.superBytes(data), Magic.UNFINISHED);
+        } catch (FsException | IOException e) {
+            // The command that formats the device says what is wrong with it.
+            return false;
+        }
+    }
+
     private static boolean isSuper(long offset, MemorySegment bytes, int magic) {
         return offset == VolumeLayout.SUPER_OFFSET && BlockHeader.magic(bytes, 0) == magic;
     }

@@ -17,6 +17,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.ListedCopies;
 import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.stores.Inheritance;
@@ -49,6 +50,7 @@ public final class ContentsChoice {
     private final Set<Key> unreadable = new HashSet<>();
     private final Set<ArchiveStore> down = new HashSet<>();
     private final Map<ArchiveStore, Set<Long>> noted = new HashMap<>();
+    private final Map<ArchiveStore, ListedCopies> listed = new HashMap<>();
 
     /** The copy of one data version of a file in one store. */
     public record Copy(ArchiveStore store, ArchiveRecord record, boolean interim) {
@@ -125,8 +127,8 @@ public final class ContentsChoice {
     }
 
     /**
-     * Chooses like {@link #choose}, but first asks the stores which copies exist. That costs a request per copy, so it
-     * is done only where the answer can change the choice.
+     * Chooses like {@link #choose}, but first asks the stores which copies exist. It does that only where the answer
+     * can change the choice.
      */
     Choice inspect(long ino, CatalogInode inode) throws IOException {
         List<Copy> copies = copies(ino, inode);
@@ -156,7 +158,9 @@ public final class ContentsChoice {
             if (note != null && note.place().equals(copy.record.location().toString())) {
                 return true;
             }
-            if (asks) {
+            if (asks
+                    && listed.computeIfAbsent(store, ListedCopies::new).find(copy.record.location())
+                            == ListedCopies.Found.UNKNOWN) {
                 store.inspect(copy.record.location());
             }
             return false;

@@ -13,6 +13,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.InodeSet;
+import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.catalog.CatalogEntries;
@@ -21,6 +22,8 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 import org.scoutfs.catalog.CatalogSource;
+import org.scoutfs.catalog.TemporaryFile;
+import org.scoutfs.catalog.VolumeRestore;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
@@ -39,6 +42,14 @@ public final class RestorePlan {
      * files.
      */
     private static final int MAX_REPLACED = 500_000;
+
+    /**
+     * The names, which are sorted in a temporary file, take at most about this part of a catalog without compression.
+     */
+    private static final int TEMPORARY_SHARE = 6;
+
+    private static final int PROGRESS_INODES = 8192;
+    private static final long MEMORY_BYTES = 16 << 20;
 
     private final StoreSet stores;
     private final CatalogState state;
@@ -66,6 +77,7 @@ public final class RestorePlan {
     private @Nullable InodeSet existing;
     private int replacedNames;
     private long namesToList;
+    private long inodes;
 
     /** A file that does not get the contents that it had in the state. */
     public record Listed(String path, Outcome outcome) {}
@@ -87,8 +99,16 @@ public final class RestorePlan {
      */
     public static RestorePlan ofVolume(StoreSet stores, Catalog catalog, CatalogState state)
             throws FsException, IOException {
+        return ofVolume(stores, catalog, state, (_, _) -> {});
+    }
+
+    /** Plans the restore of a whole volume, and reports how many inodes it has read. */
+    public static RestorePlan ofVolume(
+            StoreSet stores, Catalog catalog, CatalogState state, VolumeRestore.Progress progress)
+            throws FsException, IOException {
+        TemporaryFile.requireRoom(catalog.unpackedBytes(state) / TEMPORARY_SHARE, "the restore");
         RestorePlan plan = new RestorePlan(stores, catalog, state);
-        plan.planVolume();
+        plan.planVolume(progress);
         return plan;
     }
 
@@ -109,7 +129,9 @@ public final class RestorePlan {
     }
 
     @SuppressWarnings("ReferenceEquality") // A Choice keeps an unchanged inode's instance, so != detects a change.
-    private void planVolume() throws FsException, IOException {
+    private void planVolume(VolumeRestore.Progress progress) throws FsException, IOException {
+        long about = lookup.superBlock().inodeCount();
+        progress.at(0, about);
         InodeSet all = new InodeSet();
         InodeSet unfilled = new InodeSet();
         source.forEach(record -> {
@@ -117,6 +139,9 @@ public final class RestorePlan {
                 return;
             }
             all.add(record.ino());
+            if (++inodes % PROGRESS_INODES == 0) {
+                progress.at(inodes, about);
+            }
             CatalogInode inode = CatalogInode.decode(record.value());
             if (isRegular(inode)) {
                 Choice chosen = choice.inspect(record.ino(), inode);
@@ -133,12 +158,11 @@ public final class RestorePlan {
             }
         });
         existing = all;
-        root.walk(lookup, _ -> namesToList > 0, name -> {
+        if (namesToList > 0) {
+            listDirectories();
+        }
+        root.walk(lookup, listed::contains, name -> {
             if (listed.contains(name.ino())) {
-                TreeName above = name.parent;
-                while (above != null && listed.add(above.ino())) {
-                    above = above.parent;
-                }
                 if (unfilled.contains(name.ino())) {
                     predecessors.add(name);
                 }
@@ -147,6 +171,39 @@ public final class RestorePlan {
             return namesToList > 0;
         });
         predecessors.flush();
+    }
+
+    /**
+     * Adds the directories above the listed files, in one pass. A walk through all directories would take a request for
+     * most of them.
+     */
+    private void listDirectories() throws FsException, IOException {
+        InodeSet lowest = new InodeSet();
+        try (SortedLines parents = new SortedLines(MEMORY_BYTES)) {
+            source.forEach(record -> {
+                for (Entry entry : record.kind() == Kind.ENTRIES
+                        ? CatalogEntries.decode(record.value()).entries()
+                        : List.<Entry>of()) {
+                    if (entry.type() == DirentType.DIRECTORY.code()) {
+                        parents.add(entry.ino() + " " + record.ino());
+                    } else if (listed.contains(entry.ino())) {
+                        lowest.add(record.ino());
+                    }
+                }
+            });
+            for (long first = lowest.next(0); first != 0; first = lowest.next(first + 1)) {
+                for (long ino = first; listed.add(ino); ) {
+                    for (String line : parents.startingWith(ino + " ")) {
+                        ino = Long.parseLong(line.substring(line.indexOf(' ') + 1));
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns the number of inodes in the state. Only for the plan of a whole volume. */
+    public long inodes() {
+        return inodes;
     }
 
     private void planPath(List<Entry> path) throws FsException, IOException {

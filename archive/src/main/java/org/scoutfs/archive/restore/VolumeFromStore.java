@@ -68,8 +68,31 @@ public final class VolumeFromStore {
             VolumeRestore.Progress progress,
             Consumer<RestorePlan.Listed> listed)
             throws FsException, IOException {
-        VolumeRestore.Result made =
-                new VolumeRestore(vfs.fileSystem(), plan::forEach, VolumeFromStore::planned, progress).run();
+        return finish(restore(plan, vfs, progress).run(), plan, volume, listed);
+    }
+
+    /**
+     * Goes on like {@link #fill} with a volume whose restore was cut off. Returns null unless that restore had the same
+     * plan.
+     */
+    public static @Nullable Result resume(
+            RestorePlan plan,
+            LocalVfs vfs,
+            Volume volume,
+            VolumeRestore.Progress progress,
+            Consumer<RestorePlan.Listed> listed)
+            throws FsException, IOException {
+        VolumeRestore.Result made = restore(plan, vfs, progress).resume();
+        return made == null ? null : finish(made, plan, volume, listed);
+    }
+
+    private static VolumeRestore restore(RestorePlan plan, LocalVfs vfs, VolumeRestore.Progress progress) {
+        return new VolumeRestore(vfs.fileSystem(), plan::forEach, VolumeFromStore::planned, progress);
+    }
+
+    private static Result finish(
+            VolumeRestore.Result made, RestorePlan plan, Volume volume, Consumer<RestorePlan.Listed> listed)
+            throws FsException, IOException {
         for (ArchiveStore store : plan.stores().all()) {
             Ownership.allowReading(volume, store);
         }

@@ -79,7 +79,8 @@ final class UnsavedFiles {
             return;
         }
         ArchiveRecord archived = ArchiveRecord.of(ino, inode, store);
-        if ((archived == null || !archived.covers(item)) && changed.size() < MAX_FILES) {
+        // A released file is old work, for which no state waits.
+        if ((archived == null || !archived.covers(item)) && item.offlineBlocks() == 0 && changed.size() < MAX_FILES) {
             changed.add(ino);
         }
         if (archived != null || ArchiveRecord.interim(ino, inode, store) != null) {

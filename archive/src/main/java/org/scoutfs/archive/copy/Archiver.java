@@ -3,6 +3,7 @@ package org.scoutfs.archive.copy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Result.Outcome;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.record.RecordCheck;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
@@ -37,6 +37,9 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * <p>The saved position moves past a file only when the file's record is durable, or the file is gone, is empty, has
  * changed again (and so appears again later in the index), or is listed in the position for a retry. So a crash at any
  * moment loses nothing. It repeats at most two minutes of checks, and one pack of small files or one batch on tape.
+ *
+ * <p>When it meets released files that the store lacks, or records that need a check, it leaves the index up to that
+ * moment to its {@link OldWork}, and goes on with the new changes.
  */
 public final class Archiver implements AutoCloseable {
     /** The delay before a file is checked again that has changed while it was being copied. */
@@ -83,6 +86,9 @@ public final class Archiver implements AutoCloseable {
 
     private volatile boolean behind;
 
+    /** Whether the work that the last pass has left is for files on the data device. */
+    private volatile boolean behindOnDisk;
+
     /** The files in the writer that can be released when they have their copies. */
     private final Set<Long> releasable = ConcurrentHashMap.newKeySet();
 
@@ -98,6 +104,7 @@ public final class Archiver implements AutoCloseable {
     private static final class Cursor {
         final ChangeIndex index;
         final SkippedFiles skipped;
+        final OldWork old;
 
         /** The last entry of the last complete batch. */
         SeqEntry done;
@@ -105,11 +112,21 @@ public final class Archiver implements AutoCloseable {
         /** The seq of the last entry of the batch that is in progress. */
         long begunSeq;
 
-        Cursor(Volume volume, HostClock clock, StorePosition from) {
-            index = new ChangeIndex(volume, ChangeIndex.after(from.seq(), from.ino()));
+        Cursor(Volume volume, HostClock clock, StorePosition from, OldWork old) {
+            StorePosition.Lead lead = from.lead();
+            this.old = old;
+            done = lead == null ? new SeqEntry(from.seq(), from.ino()) : new SeqEntry(lead.seq(), lead.ino());
+            index = new ChangeIndex(volume, ChangeIndex.after(done.seq(), done.ino()));
             skipped = new SkippedFiles(volume, clock, from.skipped());
-            done = new SeqEntry(from.seq(), from.ino());
-            begunSeq = from.seq();
+            begunSeq = done.seq();
+        }
+
+        /** Leaves all changes up to a seq to the old work. */
+        void skipTo(long seq) {
+            old.takeRange(done, seq);
+            done = new SeqEntry(seq, -1);
+            begunSeq = seq;
+            index.rewind(ChangeIndex.after(seq, -1));
         }
     }
 
@@ -160,7 +177,7 @@ public final class Archiver implements AutoCloseable {
         this.clock = staging.clock();
         this.log = staging.log();
         this.stop = staging.context().stop();
-        this.settling = new Settling(options, clock);
+        this.settling = new Settling(options, clock, store.layout().needsDrives());
         this.files = new FileResults(staging, store);
         this.records = new Records(staging.context(), store, files, threads);
         this.planner = new CopyPlanner(staging, store, files, settling, records);
@@ -210,14 +227,13 @@ public final class Archiver implements AutoCloseable {
                 }
                 archive(due());
                 more = rescan(at);
-                if (first || rules.isInRound()) {
-                    archive(rules.due(options.once()).stream()
-                            .filter(ino -> !pending.contains(ino))
-                            .toList());
-                    more |= rules.isInRound();
+                more |= nextBatch(at);
+                if (!at.old.hasQueue() && (first || rules.isInRound())) {
+                    at.old.add(rules.due(options.once()));
                     first = false;
                 }
-                more |= nextBatch(at);
+                behindOnDisk = more || at.old.makesRoom();
+                more = more || nextOld(at) || !at.old.hasQueue() && (first || rules.isInRound());
                 save(at);
             } while (more && !stop.getAsBoolean() && (options.once() || clock.nanoTime() - start < PASS_NANOS));
             behind = more;
@@ -257,7 +273,7 @@ public final class Archiver implements AutoCloseable {
      * Whether the archiver is copying files that can be released afterwards, or has changes left to check. Thread-safe.
      */
     public boolean isMakingRoom() {
-        return behind || !releasable.isEmpty();
+        return behind && behindOnDisk || !releasable.isEmpty();
     }
 
     /**
@@ -273,10 +289,10 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    private Cursor resume() {
+    private Cursor resume() throws IOException {
         StorePosition saved = history.position();
         saved.again().stream().filter(ino -> !pending.contains(ino)).forEach(ino -> pending.retryIn(ino, 0));
-        Cursor at = new Cursor(volume, clock, saved);
+        Cursor at = new Cursor(volume, clock, saved, new OldWork(staging, store, history.checksSeq(), saved));
         cursor = at;
         return at;
     }
@@ -327,14 +343,59 @@ public final class Archiver implements AutoCloseable {
 
     private void add(Cursor at, List<SeqEntry> batch) throws FsException, IOException {
         at.begunSeq = batch.getLast().seq();
-        long checksSeq = history.checksSeq();
-        Set<Long> _ = new RecordCheck(volume, store)
-                .check(batch.stream()
-                        .filter(entry -> entry.seq() <= checksSeq)
-                        .map(SeqEntry::ino)
-                        .toList());
-        add(batch.stream().map(SeqEntry::ino).toList());
+        CopyPlanner.Plan plan =
+                !at.old.hasRange() && at.old.checks(batch.getFirst().seq())
+                        ? null
+                        : plan(batch.stream().map(SeqEntry::ino).toList());
+        Set<Long> old = new HashSet<>();
+        if (plan != null) {
+            plan.due().stream()
+                    .filter(file -> file.elsewhere() && !file.avoidsDevice())
+                    .forEach(file -> old.add(file.ino()));
+        }
+        if (plan == null || !old.isEmpty() && !at.old.hasRange()) {
+            if (plan != null) {
+                plan.due().forEach(file -> records.forget(file.ino()));
+            }
+            at.skipTo(Math.max(at.begunSeq, volume.stableSeq()));
+            return;
+        }
+        if (!old.isEmpty()) {
+            // A released file stays old work, also if its name or its mode is new.
+            at.old.extendTo(at.begunSeq);
+            old.forEach(records::forget);
+            plan.due().removeIf(file -> old.contains(file.ino()));
+            plan.releasable().removeIf(old::contains);
+        }
+        add(plan);
         at.done = batch.getLast();
+    }
+
+    /**
+     * Copies the next portion of the old work, unless new files would have to wait for it. Returns whether the pass
+     * should go on.
+     */
+    private boolean nextOld(Cursor at) throws FsException, IOException, InterruptedException {
+        if (!at.old.isLeft()) {
+            return false;
+        }
+        if (writer.hasBacklog() || urgent && !releasable.isEmpty() && !at.old.makesRoom()) {
+            if (options.once()) {
+                boolean _ = writer.await();
+            }
+            return options.once();
+        }
+        long start = clock.nanoTime();
+        OldWork.Portion portion = at.old.next();
+        add(portion.inos().stream().filter(ino -> !pending.hasFailed(ino)).toList());
+        for (int count = 1; count < MAX_BATCHES && at.old.hasQueue() && writer.wantsMore(); count++) {
+            add(at.old.next().inos().stream()
+                    .filter(ino -> !pending.hasFailed(ino))
+                    .toList());
+        }
+        collect();
+        at.old.took(portion, clock.nanoTime() - start);
+        return true;
     }
 
     /**
@@ -362,10 +423,17 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void add(List<Long> inos) throws FsException, IOException {
+        add(plan(inos));
+    }
+
+    private CopyPlanner.Plan plan(List<Long> inos) throws FsException, IOException {
         // Files that the writer already has are not planned again: their change is noticed when the record is set.
         writer.changed(inos.stream().filter(writer::contains).toList());
-        CopyPlanner.Plan plan = planner.plan(
+        return planner.plan(
                 inos.stream().distinct().filter(ino -> !writer.contains(ino)).toList());
+    }
+
+    private void add(CopyPlanner.Plan plan) throws FsException, IOException {
         plan.decided().forEach(file -> handleResult(file.ino(), file.result()));
         plan.due().forEach(file -> positions.hold(file.ino()));
         // A file that keeps failing does not count as making room, or programs would wait for ever.
@@ -445,8 +513,8 @@ public final class Archiver implements AutoCloseable {
     }
 
     private void save(Cursor at) throws FsException, IOException {
-        StorePosition safe =
-                positions.next(new StorePosition(at.done.seq(), at.done.ino(), pending.all(), at.skipped.range()));
+        StorePosition safe = positions.next(
+                at.old.position(new StorePosition(at.done.seq(), at.done.ino(), pending.all(), at.skipped.range())));
         if (safe != null) {
             history.save(safe);
         }

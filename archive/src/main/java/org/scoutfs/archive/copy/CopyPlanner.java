@@ -140,16 +140,24 @@ final class CopyPlanner {
         sum.mark(volume, null);
         boolean recorded = ArchiveRecord.of(file.facts(), store) != null;
         boolean releasable = isReleasable(file);
+
         // A settling time from a rule is never shortened.
         boolean hurried =
                 releasable && context.pressure().isUrgent() && file.rule().settleSeconds() < 0;
         Settling.Verdict verdict = StoreWriter.Item.isElsewhere(file, stores)
                 ? Settling.Verdict.NOW
                 : settling.decide(file.ino(), state, recorded, file.rule().settleSeconds(), hurried);
+        boolean written = context.pressure().isUrgent() && context.pressure().isWritten(file.ino());
+        if (written
+                && store.layout().needsDrives()
+                && state.offline() == 0
+                && !Copier.isSmall(state)
+                && context.pressure().expectsRoom()) {
+            // The file seems to have settled only because its writer waits for space.
+            return Result.waiting(WRITTEN_NANOS);
+        }
         if (verdict.waitNanos() > 0) {
             // A file that is being written is due soon after its writer has closed it.
-            boolean written =
-                    context.pressure().isUrgent() && context.pressure().isWritten(file.ino());
             return Result.waiting(written ? Math.min(verdict.waitNanos(), WRITTEN_NANOS) : verdict.waitNanos());
         }
         records.expect(file.facts());

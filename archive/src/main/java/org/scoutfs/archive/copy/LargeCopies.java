@@ -20,7 +20,7 @@ final class LargeCopies {
     /**
      * A file with more bytes than this counts as large, and is copied separately so that it does not delay other files.
      */
-    private static final long LARGE_BYTES = 256L << 20;
+    static final long LARGE_BYTES = 256L << 20;
 
     private static final int MAX_FILES = 5000;
 

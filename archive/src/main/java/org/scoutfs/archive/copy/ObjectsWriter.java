@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,15 +18,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.movers.Job;
 import org.scoutfs.archive.movers.SharedQueue;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 
@@ -135,6 +141,11 @@ final class ObjectsWriter implements StoreWriter {
     }
 
     @Override
+    public boolean hasBacklog() {
+        return !waiting.isEmpty(LargeCopies.LINE) && !waiting.wantsMore();
+    }
+
+    @Override
     public boolean isDue() {
         return waiting.hasReturned();
     }
@@ -233,9 +244,12 @@ final class ObjectsWriter implements StoreWriter {
         if (!small.isEmpty()) {
             volume.readSmall(small, store.recordName()).forEach(file -> read.put(file.ino(), file));
         }
+        Map<Long, SmallObjects.Contents> released = readReleased(group);
         List<Started> all = new ArrayList<>();
         for (Item file : group) {
-            Packer.Small packed = pack(file, read.get(file.ino()));
+            Packer.Small packed = released.containsKey(file.ino())
+                    ? pack(file, released.get(file.ino()))
+                    : pack(file, read.get(file.ino()));
             all.add(new Started(
                     file.ino(),
                     packed == null
@@ -243,6 +257,47 @@ final class ObjectsWriter implements StoreWriter {
                             : CompletableFuture.completedFuture(new ObjectCopies.Step(null, packed))));
         }
         return all;
+    }
+
+    /** Reads the small released files of a group from other stores, with one request for neighbours in a pack. */
+    private Map<Long, SmallObjects.Contents> readReleased(List<Item> group) throws FsException {
+        List<Long> inos = group.stream()
+                .filter(file -> file.elsewhere()
+                        && file.state().offline() > 0
+                        && copies.isPacked(file.state())
+                        && !stop.getAsBoolean())
+                .map(Item::ino)
+                .toList();
+        if (inos.size() < 2) {
+            return Map.of();
+        }
+        Map<Long, List<Copy>> sources = new LinkedHashMap<>();
+        for (FileFacts facts : staging.files().facts(inos, (_, _) -> {})) {
+            FileStatus file = FileStatus.seenByUser(facts);
+            List<Copy> own = new ArrayList<>();
+            for (ArchiveStore other : staging.stores().all()) {
+                ArchiveRecord record = other.id() == store.id() ? null : file.current(other);
+                if (record != null && !file.isDamaged(record)) {
+                    own.add(new Copy(other, record.location()));
+                }
+            }
+            sources.put(file.ino(), own);
+        }
+        return staging.stores().readSmall(sources);
+    }
+
+    /**
+     * Encodes a small file that was read from another store. Returns null if the file has changed since its copy was
+     * planned.
+     */
+    private static Packer.@Nullable Small pack(Item item, SmallObjects.Contents read) {
+        VolumeFile.State state = item.state();
+        return read.location().name().version() == state.version() && read.bytes().length == state.size()
+                ? new Packer.Small(
+                        item.ino(),
+                        state,
+                        PackWriter.encode(Copier.version(item.ino(), state), MemorySegment.ofArray(read.bytes())))
+                : null;
     }
 
     /**

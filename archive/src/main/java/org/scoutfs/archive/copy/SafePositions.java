@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
  * Finds the position in the index of changes that is safe to save while files are still being copied: the latest
@@ -25,7 +25,8 @@ final class SafePositions {
     private final Deque<Reached> reached = new ArrayDeque<>();
     private long arrivals;
 
-    private record Reached(long arrivals, SeqEntry done, StorePosition.@Nullable Skipped skipped) {}
+    /** A position without its files to retry, which are many. */
+    private record Reached(long arrivals, StorePosition position) {}
 
     void hold(long ino) {
         held.putIfAbsent(ino, ++arrivals);
@@ -49,14 +50,12 @@ final class SafePositions {
         if (!reached.isEmpty() && (reached.getLast().arrivals == arrivals || reached.size() >= MAX_POSITIONS)) {
             reached.removeLast();
         }
-        reached.add(new Reached(arrivals, new SeqEntry(now.seq(), now.ino()), now.skipped()));
+        reached.add(new Reached(arrivals, now.with(new TreeSet<>(), now.skipped())));
         Reached safe = null;
         while (!reached.isEmpty() && hasPassed(reached.getFirst().arrivals)) {
             safe = reached.remove();
         }
-        return safe == null
-                ? null
-                : new StorePosition(safe.done.seq(), safe.done.ino(), now.again(), union(safe.skipped, now.skipped()));
+        return safe == null ? null : safe.position.with(now.again(), union(safe.position.skipped(), now.skipped()));
     }
 
     private boolean hasPassed(long count) {

@@ -21,7 +21,7 @@ final class Settling {
 
     /**
      * The same for a file that has changed during its last copy, or a small one since. Copying a log after each line
-     * makes no room.
+     * makes no room. It is also the time for tape, because a mount names a new file only after a second.
      */
     private static final long HURRIED_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -42,6 +42,7 @@ final class Settling {
 
     private final CopyOptions options;
     private final HostClock clock;
+    private final boolean toTape;
 
     private final Map<Long, Watch> watches = new ConcurrentHashMap<>();
 
@@ -65,7 +66,9 @@ final class Settling {
         static final Verdict ANYWAY = new Verdict(0, true);
     }
 
-    Settling(CopyOptions options, HostClock clock) {
+    /** @param toTape whether a copy would stay on a cartridge even if its file is not complete yet */
+    Settling(CopyOptions options, HostClock clock, boolean toTape) {
+        this.toTape = toTape;
         this.options = options;
         this.clock = clock;
     }
@@ -132,7 +135,8 @@ final class Settling {
                     + TimeUnit.SECONDS.toNanos(1)
                     + clock.wallTime().nanos()
                     - state.ctime().nanos();
-            long shortened = watch.copied || recorded && Copier.isSmall(state) ? HURRIED_AGAIN_NANOS : HURRIED_NANOS;
+            long shortened =
+                    toTape || watch.copied || recorded && Copier.isSmall(state) ? HURRIED_AGAIN_NANOS : HURRIED_NANOS;
             untilQuiet = Math.min(untilQuiet, shortened - Math.max(exactAge, now - watch.stableNanos));
         }
         return untilQuiet <= 0 ? Verdict.NOW : new Verdict(Math.min(untilQuiet, untilOverdue), false);

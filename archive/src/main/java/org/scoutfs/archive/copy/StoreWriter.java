@@ -72,6 +72,9 @@ public interface StoreWriter extends AutoCloseable {
         return false;
     }
 
+    /** Whether a file that is added now would wait for others. The writer then gets no {@link OldWork}. */
+    boolean hasBacklog();
+
     /** Whether other hosts have returned files, so that {@link #confirmed} should be called. Thread-safe. */
     default boolean isDue() {
         return false;

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Copier;
 import org.scoutfs.archive.files.FileStatuses;
@@ -17,8 +17,10 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.ListedCopies;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
@@ -52,7 +54,11 @@ final class CopyTransfers {
     /** The locations of the heir's small copies that were read in bulk and found intact. */
     private final Set<CopyLocation> sound = new HashSet<>();
 
-    private final Set<String> presentPacks = ConcurrentHashMap.newKeySet();
+    /** The locations of the copies in {@link #listed} that the listings of the heir show. */
+    private final Set<CopyLocation> present = new HashSet<>();
+
+    /** The small copies that {@link #readSmall} has read last, by their locations in the retiring store. */
+    private volatile Map<CopyLocation, byte[]> small = Map.of();
 
     /** The result of transferring one copy. */
     sealed interface Outcome {}
@@ -82,7 +88,8 @@ final class CopyTransfers {
             ArchiveStore heir,
             Map<String, ArchiveRecord> listed,
             Map<Long, FileFacts> files,
-            Collection<Needed> copies)
+            Collection<Needed> copies,
+            ListedCopies ofHeir)
             throws IOException {
         this.stores = stores;
         this.statuses = statuses;
@@ -99,11 +106,33 @@ final class CopyTransfers {
         for (SmallObjects neighbours : SmallObjects.group(locations)) {
             neighbours.read(heir).forEach(contents -> sound.add(contents.location()));
         }
+        for (ArchiveRecord record : listed.values()) {
+            if (ofHeir.find(record.location()) != ListedCopies.Found.UNKNOWN) {
+                present.add(record.location());
+            }
+        }
+    }
+
+    /**
+     * Reads the small copies that the heir lacks, with one request for neighbours in a pack. Those that are cold or
+     * damaged are left to {@link #transfer}.
+     */
+    void readSmall(List<Needed> copies) throws IOException {
+        small = Map.of();
+        Map<CopyLocation, byte[]> read = new HashMap<>();
+        for (SmallObjects neighbours : SmallObjects.group(copies.stream()
+                .filter(copy -> heir.isPacked() && bytes(copy) > 0)
+                .map(copy -> copy.record().location())
+                .toList())) {
+            neighbours.read(store).forEach(contents -> read.put(contents.location(), contents.bytes()));
+        }
+        small = read;
     }
 
     /** Returns how many bytes {@link #transfer} will probably move; 0 if it needs no thread of its own. */
     long bytes(Needed copy) {
-        boolean known = listed.containsKey(Inheritance.key(copy.record()))
+        boolean known = small.containsKey(copy.record().location())
+                || listed.containsKey(Inheritance.key(copy.record()))
                 || inHeir(copy, files.get(copy.record().object().ino())).stream()
                         .anyMatch(twin -> sound.contains(twin.location()));
         return known ? 0 : copy.record().size();
@@ -158,12 +187,10 @@ final class CopyTransfers {
      */
     private boolean isSound(CopyLocation location, boolean wasRead) throws IOException {
         try {
-            if (sound.contains(location) || wasRead && presentPacks.contains(location.object())) {
+            if (sound.contains(location) || wasRead && present.contains(location)) {
                 return true;
             }
-            if (heir.inspect(location).name().equals(location.object())) {
-                presentPacks.add(location.object());
-            }
+            ObjectStorage.Info _ = heir.inspect(location);
             if (!wasRead) {
                 readBack(location);
             }
@@ -183,6 +210,10 @@ final class CopyTransfers {
 
     private Outcome copy(Needed needed, @Nullable FileFacts file) throws IOException {
         ArchiveRecord record = needed.record();
+        byte[] contents = small.get(record.location());
+        if (contents != null) {
+            return new Small(PackWriter.encode(record.object(), MemorySegment.ofArray(contents)));
+        }
         CopyLocation location;
         try (CopyReader source = open(needed, file)) {
             if (heir.isPacked() && record.size() <= PackWriter.FILE_BYTES) {

@@ -23,6 +23,7 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.GivenUpObjectException;
+import org.scoutfs.archive.store.ListedCopies;
 import org.scoutfs.archive.store.MissingObjectException;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.SmallObjects;
@@ -59,6 +60,9 @@ final class InheritedCopies {
 
     private static final int MAX_ATTEMPTS = 100;
 
+    /** The bytes of the small copies that are read together. */
+    private static final long SMALL_BYTES = 16 << 20;
+
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
@@ -72,6 +76,11 @@ final class InheritedCopies {
     private long copied;
     private long bytes;
     private long cold;
+
+    /** The sizes of all copies that the pass needs, and of those that it has dealt with. */
+    private long allBytes;
+
+    private long passedBytes;
     private final AtomicLong orderedBytes = new AtomicLong();
 
     /** The copies of one group of inodes while they are being transferred. */
@@ -124,24 +133,28 @@ final class InheritedCopies {
         cold = 0;
         orderedBytes.set(0);
         Inventory.Cursor cursor = needed.cursor();
-        long total = 0;
-        for (Inventory.Cursor counted = needed.cursor(); counted.next() != null; ) {
-            total++;
+        allBytes = 0;
+        passedBytes = 0;
+        Inventory.Cursor counted = needed.cursor();
+        for (Need need = counted.next(); need != null; need = counted.next()) {
+            allBytes += need.bytes();
         }
-        long done = 0;
+        ListedCopies inHeir = new ListedCopies(heir);
         for (Need need = cursor.next(); need != null; ) {
             long number = Inheritance.group(need.ino());
             List<Need> group = new ArrayList<>();
             for (; need != null && Inheritance.group(need.ino()) == number; need = cursor.next()) {
                 group.add(need);
             }
-            transferGroup(number, Needed.of(group), 100 * done / total);
-            done += group.size();
+            long after = passedBytes + group.stream().mapToLong(Need::bytes).sum();
+            transferGroup(number, Needed.of(group), inHeir);
+            passedBytes = after;
         }
         return cold;
     }
 
-    private void transferGroup(long number, Collection<Needed> copies, long percent) throws FsException, IOException {
+    private void transferGroup(long number, Collection<Needed> copies, ListedCopies inHeir)
+            throws FsException, IOException {
         Map<String, ArchiveRecord> before = inheritance.readableList(number);
         try (Group group = new Group(new TreeMap<>(before))) {
             List<Long> inos = copies.stream()
@@ -152,7 +165,17 @@ final class InheritedCopies {
             List<Needed> open = copies.stream()
                     .filter(copy -> !failed.contains(Inheritance.key(copy.record())))
                     .toList();
-            transfer(open, new CopyTransfers(stores, statuses, store, heir, before, group.files, open), group, percent);
+            CopyTransfers transfers =
+                    new CopyTransfers(stores, statuses, store, heir, before, group.files, open, inHeir);
+            for (int first = 0, end = 0; first < open.size(); first = end) {
+                for (long small = 0; end < open.size() && small < SMALL_BYTES; end++) {
+                    small += open.get(end).record().size() <= PackWriter.FILE_BYTES
+                            ? open.get(end).record().size()
+                            : 0;
+                }
+                transfers.readSmall(open.subList(first, end));
+                transfer(open.subList(first, end), transfers, group);
+            }
             finishPack(group);
 
             if (!group.list.equals(before)) {
@@ -162,15 +185,23 @@ final class InheritedCopies {
         }
     }
 
-    private void transfer(List<Needed> copies, CopyTransfers transfers, Group group, long percent) throws IOException {
+    private void transfer(List<Needed> copies, CopyTransfers transfers, Group group) throws IOException {
         ListAhead<Needed, CopyTransfers.Outcome> steps = new ListAhead<>(
                 copies, transfers::bytes, copy -> transfers.transfer(copy, orderedBytes.get() < MAX_ORDERED_BYTES));
         // A store with drives is read serially, so that its cartridges are requested in the order of the copies.
         StoreLink link = store.layout().needsDrives() ? StoreLink.serial() : stores.slowestLink();
         try (Ahead<CopyTransfers.Outcome> ahead = new Ahead<>(link, steps)) {
             for (int i = 0; i < copies.size(); i++) {
-                progress.show(
-                        percent + " %: copied " + Counted.of(copied, "object") + ", " + ByteSizes.humanSpaced(bytes));
+                if (i == 0 || transfers.bytes(copies.get(i)) > 0) {
+                    long percent = Math.min(99, Math.round(100.0 * passedBytes / Math.max(1, allBytes)));
+                    progress.show(
+                            "contents",
+                            percent + " %: copied " + Counted.of(copied, "object") + ", "
+                                    + ByteSizes.humanSpaced(bytes),
+                            passedBytes,
+                            allBytes);
+                }
+                passedBytes += copies.get(i).record().size();
                 CopyTransfers.Outcome early = ahead.take(i);
                 applyOutcome(copies.get(i), early == null ? steps.step().run(copies.get(i)) : early, group);
             }

@@ -32,7 +32,8 @@ final class PastCopy {
      * Copies all states that the destination lacks, each after its segments. Returns how many states the destination
      * has afterwards.
      */
-    static int copy(ObjectStorage from, ObjectStorage to, HostClock clock, AgentLog log) throws IOException {
+    static int copy(ObjectStorage from, ObjectStorage to, HostClock clock, AgentLog log, RetirementProgress progress)
+            throws IOException {
         Catalog source = new Catalog(from, clock);
         Set<CatalogState> done = new HashSet<>(new Catalog(to, clock).allStates());
         Set<String> segments = new HashSet<>();
@@ -42,7 +43,11 @@ final class PastCopy {
             replaced = false;
             List<CatalogState> states = source.allStates();
             for (CatalogState state : states.reversed()) {
-                log.progress("copied " + done.size() + " of " + Counted.of(states.size(), "state"));
+                progress.show(
+                        "states",
+                        "copied " + done.size() + " of " + Counted.of(states.size(), "state"),
+                        done.size(),
+                        states.size());
                 try {
                     if (!done.contains(state) && !damaged.contains(state)) {
                         copy(StateObjects.read(from, state), from, to, segments);

@@ -23,6 +23,7 @@ import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.roster.Role;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -34,6 +35,7 @@ import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.catalog.TemporaryFile;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
@@ -95,6 +97,7 @@ public final class Retirement {
     public Result run() throws FsException, IOException, InterruptedException {
         Ownership.requireOwner(volume, List.of(store, heir));
         requireNoOlderAgent();
+        requireTemporarySpace();
         try (ObjectStorage.Held _ = lock(store);
                 ObjectStorage.Held _ = lock(heir);
                 progress) {
@@ -106,7 +109,7 @@ public final class Retirement {
             requireSameStores();
             List<Inheritance> earlier = Inheritance.in(store);
             progress.begin("copying the earlier states");
-            int states = PastCopy.copy(store.storage(), inheritance.storage(), clock, log);
+            int states = PastCopy.copy(store.storage(), inheritance.storage(), clock, log, progress);
             InheritedCopies copies = new InheritedCopies(context, store, inheritance, progress);
             long damagedStates = new Catalog(inheritance.storage(), clock)
                     .verify(problem -> log.problem("a state of " + store.location() + " is damaged: " + problem))
@@ -130,6 +133,18 @@ public final class Retirement {
                 Handover.takeFromVolume(volume, store);
             }
             return result;
+        }
+    }
+
+    /** The needs of the volume and of each catalog are sorted, and each has about the records of a state. */
+    private void requireTemporarySpace() throws FsException, IOException {
+        Catalog catalog = new Catalog(store.storage(), clock);
+        CatalogState latest = catalog.latest();
+        try {
+            long bytes = latest == null ? 0 : catalog.unpackedBytes(latest);
+            TemporaryFile.requireRoom(bytes * (context.stores().all().size() + 1), "the retirement");
+        } catch (ObjectException e) {
+            // The damaged state is reported when it is copied.
         }
     }
 
@@ -276,8 +291,12 @@ public final class Retirement {
             }
             since = position.equals(seen) ? since : clock.nanoTime();
             seen = position;
-            progress.show("waiting for the agent to fill " + heir.location() + ": "
-                    + 100 * Math.min(end, position.seq()) / Math.max(1, end) + " % of the changes");
+            progress.show(
+                    "filling",
+                    "waiting for the agent to fill " + heir.location() + ": "
+                            + 100 * Math.min(end, position.seq()) / Math.max(1, end) + " % of the changes",
+                    position.seq(),
+                    end);
             clock.sleep(heir.storage().isRemote() ? 10 * POLL_NANOS : POLL_NANOS);
         }
     }
@@ -359,7 +378,7 @@ public final class Retirement {
             }
             next.write(group, list);
         }
-        return PastCopy.copy(earlier.storage(), next.storage(), clock, log);
+        return PastCopy.copy(earlier.storage(), next.storage(), clock, log, progress);
     }
 
     private int missingStates(ObjectStorage control) throws IOException {

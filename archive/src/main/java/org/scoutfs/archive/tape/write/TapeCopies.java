@@ -138,6 +138,11 @@ public final class TapeCopies implements StoreWriter {
     }
 
     @Override
+    public boolean hasBacklog() {
+        return queue.hasBatch();
+    }
+
+    @Override
     public boolean contains(long ino) {
         return queue.contains(ino);
     }

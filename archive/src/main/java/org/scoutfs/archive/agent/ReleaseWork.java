@@ -18,6 +18,7 @@ import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.Rules;
 import org.scoutfs.archive.space.Pressure;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.volume.Volume;
@@ -286,10 +287,18 @@ final class ReleaseWork {
             freed = walk.releaseInOrder(policy.keepSeconds(), excess);
         } else {
             indexed.review.publish();
-            freed = pressure.isDemanded() ? releaser.releaseBehindReaders() : 0;
-            boolean yields = policy.keepYields() && pressure.isUrgent() && pressure.knowsUses();
-            if (freed < excess) {
-                freed += indexed.online.releaseForSpace(excess - freed, yields ? 0 : policy.keepSeconds());
+            long keepSeconds =
+                    policy.keepYields() && pressure.isUrgent() && pressure.knowsUses() ? 0 : policy.keepSeconds();
+            freed = indexed.online.releaseForSpace(excess, keepSeconds);
+            // Files in use, and then files that lack a copy, go only if no others give what is asked for.
+            long needed = pressure.isDemanded()
+                    ? Math.min(excess, Math.max(ArchiveStore.PART_BYTES, pressure.demandedBytes()))
+                    : 0;
+            if (freed < needed && (policy.keepYields() || policy.keepSeconds() == 0 || pressure.isUrgent())) {
+                freed += releaser.releaseBehindReaders(excess - freed);
+            }
+            if (freed < needed) {
+                freed += indexed.online.releaseLastResort(excess - freed, keepSeconds);
             }
             if (options.dryRun() && freed < excess) {
                 freed += indexed.online.releaseUnreviewed(

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
@@ -118,6 +119,28 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
      */
     public boolean isInAllStores() {
         return !wanted.isEmpty() && lacking().isEmpty();
+    }
+
+    /**
+     * Returns the status by which the file is released. An unchanged file that was staged needs only the copy that it
+     * came from.
+     *
+     * @param lastResort whether that also holds for a file that lacks a copy, or has a damaged one
+     */
+    public FileStatus forRelease(boolean lastResort) {
+        List<ArchiveRecord> copies = copies();
+        Set<Long> stores = copies.stream().map(ArchiveRecord::store).collect(Collectors.toSet());
+        return copies.stream()
+                .filter(copy -> RecallMark.names(facts, copy))
+                .filter(copy ->
+                        lastResort ? !wanted.isEmpty() : wanted.contains(copy.store()) && stores.containsAll(wanted))
+                .map(copy -> withWanted(Set.of(copy.store())))
+                .findFirst()
+                .orElse(this);
+    }
+
+    public FileStatus withWanted(Set<Long> stores) {
+        return new FileStatus(facts, rule, stores, unusable);
     }
 
     /**

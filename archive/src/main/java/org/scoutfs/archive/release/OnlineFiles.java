@@ -131,7 +131,7 @@ public final class OnlineFiles {
         }
         List<Long> inos = due.read.stream().map(Marked::ino).toList();
         due.read.clear();
-        release(inos, this::age, Long.MAX_VALUE, _ -> true);
+        release(inos, this::age, Long.MAX_VALUE, _ -> true, false);
     }
 
     /**
@@ -153,6 +153,15 @@ public final class OnlineFiles {
      * @return the number of bytes freed
      */
     public long releaseForSpace(long bytes, long keepSeconds) throws FsException, IOException {
+        return releaseForSpace(bytes, keepSeconds, false);
+    }
+
+    /** Releases like {@link #releaseForSpace}, but also the staged files that lack a copy in some store. */
+    public long releaseLastResort(long bytes, long keepSeconds) throws FsException, IOException {
+        return releaseForSpace(bytes, keepSeconds, true);
+    }
+
+    private long releaseForSpace(long bytes, long keepSeconds, boolean lastResort) throws FsException, IOException {
         usesLoaded = keepSeconds == 0;
         Queue<Read> later =
                 new PriorityQueue<>(Comparator.comparingLong(Read::seconds).thenComparingLong(Read::ino));
@@ -163,7 +172,7 @@ public final class OnlineFiles {
         for (List<Long> inos = oldest(classes, later);
                 !inos.isEmpty() && freed < bytes && !releaser.isStopped();
                 inos = oldest(classes, later)) {
-            freed += release(inos, _ -> keepSeconds, bytes - freed, OnlineFiles::isMarked);
+            freed += release(inos, _ -> keepSeconds, bytes - freed, OnlineFiles::isMarked, lastResort);
         }
         return freed;
     }
@@ -211,7 +220,8 @@ public final class OnlineFiles {
                     batch.stream().map(SeqEntry::ino).toList(),
                     bytes < 0 ? this::age : _ -> policy.keepSeconds(),
                     wanted - freed,
-                    file -> file.facts().marks(IndexMark.Kind.ONLINE).isEmpty());
+                    file -> file.facts().marks(IndexMark.Kind.ONLINE).isEmpty(),
+                    false);
             batch = book.indexes()
                     .changedInodes(
                             ChangeIndex.after(
@@ -221,13 +231,15 @@ public final class OnlineFiles {
         return freed;
     }
 
-    private long release(List<Long> inos, ToLongFunction<Rule> keep, long bytes, Predicate<FileStatus> wanted)
+    private long release(
+            List<Long> inos, ToLongFunction<Rule> keep, long bytes, Predicate<FileStatus> wanted, boolean lastResort)
             throws FsException, IOException {
         List<FileStatus> files = releaser
                 .statuses()
                 .read(inos.stream().distinct().toList())
                 .stream()
                 .filter(file -> file.state().online() > 0 && wanted.test(file))
+                .map(file -> lastResort ? file.forRelease(true) : file)
                 .toList();
         if (!files.isEmpty() && !usesLoaded) {
             releaser.loadUses();

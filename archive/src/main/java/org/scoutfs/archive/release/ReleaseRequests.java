@@ -73,7 +73,13 @@ public final class ReleaseRequests {
             FileStatus file = files.get(i);
             Releaser.Outcome outcome = results.get(i).outcome();
             FailureMark failure = failure(file, outcome);
-            if (failure != null) {
+            // The agent requests a release along with the staging of a file that it only wants to copy.
+            boolean own = file.facts().marks(IndexMark.Kind.RELEASE).stream()
+                    .allMatch(mark -> mark.low() == IndexMark.FOR_COPY);
+            if (own && !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()) {
+                continue;
+            }
+            if (failure != null && !own) {
                 changes.add(new AttributeChange(file.ino(), FailureMark.NAME, failure.value()));
             }
             if (failure != null || outcome == Releaser.Outcome.RELEASED || outcome == Releaser.Outcome.NOTHING) {

@@ -15,6 +15,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
+import org.scoutfs.archive.files.RecallMark;
 import org.scoutfs.archive.movers.Job;
 import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.report.AgentCount;
@@ -42,7 +43,8 @@ import org.scoutfs.format.SpaceDemand;
 /**
  * Releases files that are due and whose present data version is in all stores of their rule. Whether a file is due is
  * decided from its rule, pins and records alone. Only then does the {@link CopyCheck} run, and finally the volume
- * compares the data version once more. Not thread-safe.
+ * compares the data version once more. A file that was staged and has not changed needs
+ * {@linkplain FileStatus#forRelease only one store}. Not thread-safe.
  */
 public final class Releaser {
     /** The total size of the small files that are checked together. */
@@ -244,7 +246,7 @@ public final class Releaser {
         List<FileStatus> due = new ArrayList<>();
         int seen = 0;
         for (long dueBytes = 0; seen < files.size() && dueBytes < bytes; seen++) {
-            FileStatus file = files.get(seen);
+            FileStatus file = files.get(seen).forRelease(false);
             Result held = holds.held(file, keep.applyAsLong(file.rule()));
             if (held != null || refusals.holdsFor(file)) {
                 results.put(file.ino(), held != null ? held : Result.of(Outcome.REFUSED));
@@ -346,19 +348,24 @@ public final class Releaser {
     }
 
     /**
-     * Releases the parts that programs have already read of files that they are still reading. Returns the number of
-     * bytes freed.
+     * Releases the parts that programs have already read of files that they are still reading, until {@code bytes} are
+     * freed. Returns the number of bytes freed.
      */
-    public long releaseBehindReaders() throws FsException, IOException {
-        long blocks = 0;
-        for (FileStatus file :
+    public long releaseBehindReaders(long bytes) throws FsException, IOException {
+        long freed = 0;
+        for (FileStatus read :
                 statuses.read(List.copyOf(context.pressure().uses().keySet()))) {
-            if (!EarlyChecks.isSmall(file.state()) && holds.isOnlyRead(file) && !refusals.holdsFor(file)) {
-                blocks += Objects.requireNonNull(guarded(file, () -> releaseRead(file)))
-                        .blocks();
+            FileStatus file = read.forRelease(true);
+            if (freed < bytes
+                    && !EarlyChecks.isSmall(file.state())
+                    && holds.isOnlyRead(file)
+                    && !refusals.holdsFor(file)) {
+                freed += Objects.requireNonNull(guarded(file, () -> releaseRead(file)))
+                                .blocks()
+                        * VolumeFile.BLOCK;
             }
         }
-        return blocks * VolumeFile.BLOCK;
+        return freed;
     }
 
     private Result releaseRead(FileStatus file) throws FsException, IOException, InterruptedException {
@@ -375,7 +382,7 @@ public final class Releaser {
             FileStatus now = statuses.read(file.ino());
             if (now == null
                     || !now.rule().equals(file.rule())
-                    || !holds.isOnlyRead(now)
+                    || !holds.isOnlyRead(now.withWanted(file.wanted()))
                     || !now.keepsCopiesOf(file, givenUpStores())) {
                 return Result.of(Outcome.CHANGED);
             }
@@ -431,7 +438,9 @@ public final class Releaser {
                     ? Result.of(volume.isOpenable(file.ino()) ? Outcome.CHANGED : Outcome.NOTHING)
                     : hasChanged(file.facts(), now.facts())
                             ? Result.of(Outcome.CHANGED)
-                            : now.keepsCopiesOf(file, givenUp) ? holds.held(now, 0) : Result.of(Outcome.NOT_ARCHIVED);
+                            : now.keepsCopiesOf(file, givenUp)
+                                    ? holds.held(now.withWanted(file.wanted()), 0)
+                                    : Result.of(Outcome.NOT_ARCHIVED);
             if (held == null && Objects.requireNonNull(now).rule().equals(file.rule())) {
                 due.add(file);
             } else {
@@ -486,6 +495,7 @@ public final class Releaser {
                 file.facts()
                         .marks(IndexMark.Kind.ONLINE)
                         .forEach(mark -> marks.add(AttributeChange.remove(file.ino(), mark)));
+                marks.addAll(RecallMark.removal(file.facts()));
                 // Update the file's share of the total of offline bytes now. Otherwise the review of marks would change
                 // the file again, and so cause another catalog update.
                 marks.addAll(ContentSums.offline(file.facts(), file.state().offline() + result.blocks));

@@ -78,13 +78,14 @@ final class LoadRequests {
      * to tape again.
      *
      * @throws DamagedObjectException if today's request has failed for good, and there has been no other since
+     * @return whether a mark was changed
      */
-    void requestDaily(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
+    boolean requestDaily(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
         if (clock.nanoTime() - dayNanos >= TimeUnit.DAYS.toNanos(1)) {
             dayNanos = clock.nanoTime();
             askedToday.clear();
         }
-        request(indexes, ino, mark, -1, askedToday, askedToday::contains);
+        return request(indexes, ino, mark, -1, askedToday, askedToday::contains);
     }
 
     private static boolean request(

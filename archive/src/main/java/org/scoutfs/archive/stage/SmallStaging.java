@@ -112,6 +112,14 @@ public final class SmallStaging {
             }
         }
         done.addAll(write(call));
+        staging.markRecalled(batch.stream()
+                .filter(file -> done.contains(file.ino()))
+                .flatMap(file -> file.copies().stream()
+                        .filter(copy -> copy.location()
+                                .equals(Objects.requireNonNull(read.get(file.ino()))
+                                        .location()))
+                        .limit(1))
+                .toList());
         return batch.stream().filter(file -> !done.contains(file.ino())).toList();
     }
 

@@ -3,6 +3,7 @@ package org.scoutfs.archive.stage;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -66,6 +67,7 @@ final class StageJob {
         STOPPED
     }
 
+    private final Staging staging;
     private final Volume volume;
     private final Sources sources;
     private final StoreSet stores;
@@ -104,6 +106,9 @@ final class StageJob {
      */
     private long windowEnd;
 
+    /** The copy that the file's {@link org.scoutfs.archive.files.RecallMark} names. */
+    private @Nullable Copy marked;
+
     private int rounds;
     private @Nullable String damage;
 
@@ -113,6 +118,7 @@ final class StageJob {
      * @param wantedByte the offset that a program waits for, or {@link #WHOLE}
      */
     StageJob(Staging staging, long ino, long wantedByte) {
+        this.staging = staging;
         this.volume = staging.volume;
         this.sources = staging.sources();
         this.stores = staging.stores();
@@ -397,6 +403,10 @@ final class StageJob {
             return;
         }
         Copy from = Objects.requireNonNull(source.last());
+        if (!from.equals(marked) && from.location().name().ino() == ino) {
+            staging.markRecalled(List.of(from));
+            marked = from;
+        }
         from.store()
                 .staged()
                 .add(from.location(), part.first(), clock.wallTime().seconds());

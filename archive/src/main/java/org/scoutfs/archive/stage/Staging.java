@@ -1,19 +1,25 @@
 package org.scoutfs.archive.stage;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatuses;
+import org.scoutfs.archive.files.RecallMark;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.Copy;
 import org.scoutfs.archive.stores.CopyAccess;
 import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -157,15 +163,45 @@ public final class Staging {
     /**
      * Sets a stage request, so that the agent with the drives stages the file.
      *
+     * @return false if the file is online, or had a request already
      * @throws DamagedObjectException if the last such request has failed for good
      */
-    public void requestLoad(long ino) throws IOException, FsException {
-        loadRequests.request(indexes(), ino, OWN_REQUEST, -1);
+    @CanIgnoreReturnValue
+    public boolean requestLoad(long ino) throws IOException, FsException {
+        return loadRequests.request(indexes(), ino, OWN_REQUEST, -1);
     }
 
-    /** Sets a stage request like {@link #requestLoad}, but repeats a failed request only once a day. */
+    /**
+     * Sets a stage request like {@link #requestLoad} for a file that a store lacks, but repeats a failed request only
+     * once a day. The file is released once it has its copies.
+     */
     public void requestLoadDaily(long ino) throws IOException, FsException {
-        loadRequests.requestDaily(indexes(), ino, OWN_REQUEST);
+        if (loadRequests.requestDaily(indexes(), ino, OWN_REQUEST)) {
+            requestRelease(List.of(ino));
+        }
+    }
+
+    /** Asks for the release of files that were staged only to be copied. A user's stage request withdraws that. */
+    public void requestRelease(Collection<Long> inos) throws FsException {
+        change(inos.stream()
+                .map(ino -> AttributeChange.add(ino, new IndexMark(IndexMark.Kind.RELEASE, 0, IndexMark.FOR_COPY)))
+                .toList());
+    }
+
+    /** Notes from which copies files are staged. With one store, that makes no difference to their next release. */
+    void markRecalled(List<Copy> sources) throws FsException {
+        if (stores().all().size() + stores().missing().size() > 1
+                || stores().settings().stores().size() > 1) {
+            change(sources.stream().map(RecallMark::of).toList());
+        }
+    }
+
+    /** Sets marks without which files only stay online for longer. */
+    private void change(List<AttributeChange> marks) throws FsException {
+        VolumeIndexes indexes = indexes();
+        if (indexes != null && !marks.isEmpty()) {
+            indexes.change(marks, (_, _) -> {});
+        }
     }
 
     /**

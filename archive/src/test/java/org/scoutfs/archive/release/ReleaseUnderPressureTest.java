@@ -73,12 +73,12 @@ class ReleaseUnderPressureTest {
         f.run(() -> {
             long ino = archived("/file", 3 * PART);
             assertThat(releaser(new SpaceDemand.Use(ino, SpaceDemand.Use.WRITTEN))
-                            .releaseBehindReaders())
+                            .releaseBehindReaders(Long.MAX_VALUE))
                     .isZero();
             Releaser releaser = releaser(new SpaceDemand.Use(ino, PART + 5));
             assertThat(releaser.release(ino, 0).outcome()).isEqualTo(Releaser.Outcome.KEPT);
-            assertThat(releaser.releaseBehindReaders()).isEqualTo(PART);
-            assertThat(releaser.releaseBehindReaders()).isZero();
+            assertThat(releaser.releaseBehindReaders(Long.MAX_VALUE)).isEqualTo(PART);
+            assertThat(releaser.releaseBehindReaders(Long.MAX_VALUE)).isZero();
             assertThat(offline(ino)).containsExactly(new VolumeFile.Range(0, PART));
 
             Path object = f.path(A)
@@ -89,7 +89,7 @@ class ReleaseUnderPressureTest {
             bytes[PART + 9] ^= 1;
             Files.write(object, bytes);
 
-            assertThat(releaser(new SpaceDemand.Use(ino, 2L * PART)).releaseBehindReaders())
+            assertThat(releaser(new SpaceDemand.Use(ino, 2L * PART)).releaseBehindReaders(Long.MAX_VALUE))
                     .isZero();
             assertThat(offline(ino)).containsExactly(new VolumeFile.Range(0, PART));
         });
@@ -101,14 +101,14 @@ class ReleaseUnderPressureTest {
             long ino = archived("/file", 2 * PART);
             SpaceDemand.Use reader = new SpaceDemand.Use(ino, PART);
             v.setRules("[[rule]];release = false");
-            assertThat(releaser(reader).releaseBehindReaders()).isZero();
+            assertThat(releaser(reader).releaseBehindReaders(Long.MAX_VALUE)).isZero();
             v.setRules("[[rule]];stub = 8192");
             IndexMark pin = new IndexMark(IndexMark.Kind.PIN, v.now() + 1000, 0);
             v.set(ino, pin.name(), "");
-            assertThat(releaser(reader).releaseBehindReaders()).isZero();
+            assertThat(releaser(reader).releaseBehindReaders(Long.MAX_VALUE)).isZero();
             v.set(ino, pin.name(), null);
 
-            assertThat(releaser(reader).releaseBehindReaders()).isEqualTo(PART - 8192);
+            assertThat(releaser(reader).releaseBehindReaders(Long.MAX_VALUE)).isEqualTo(PART - 8192);
         });
     }
 

@@ -25,6 +25,7 @@ enum Event {
     RECORDED_IN_BATCH,
     RELEASED_IN_BATCH,
     RELEASE_OF_COLD_COPY,
+    RELEASE_BY_ONE_COPY,
     RELEASE_REFUSED,
     INTERIM_COPY_CHECKED,
     BUSY_FILES_SAVED,
@@ -180,6 +181,7 @@ enum Event {
         events.removeAll(EnumSet.range(READ_THROUGH, NO_ROOM_FOR_HUGE_FILE));
         events.removeAll(EnumSet.range(CARTRIDGE_EXPORTED, CARTRIDGE_SUSPECT));
         events.removeAll(Set.of(
+                RELEASE_BY_ONE_COPY,
                 WAIT_INTERRUPTED,
                 LARGE_FILE_AT_MOVER,
                 MOVER_CRASHED,

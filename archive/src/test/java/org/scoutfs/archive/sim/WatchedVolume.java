@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.RecordChange;
+import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
@@ -102,6 +104,14 @@ final class WatchedVolume {
                             for (Object change : (List<?>) arguments[0]) {
                                 check((AttributeChange) change);
                             }
+                        }
+                        if (object instanceof VolumeFile && (name.equals("stage") || name.equals("punch"))) {
+                            world.staged.put(ino, (Long) arguments[0]);
+                        } else if (name.equals("stageSmall")) {
+                            ((List<?>) arguments[0])
+                                    .stream()
+                                            .map(StagedFile.class::cast)
+                                            .forEach(file -> world.staged.put(file.ino(), file.version()));
                         }
                         Object result = invoke(object, method, arguments);
                         if (record != null && (Boolean) result) {
@@ -270,6 +280,9 @@ final class WatchedVolume {
                 unsound.put(store, "has a damaged copy " + record.location());
             }
         }
+        // A version that was staged has been released before, and needs only one sound copy that still counts.
+        boolean recalled = Objects.equals(world.staged.get(ino), version)
+                && world.stores.stream().anyMatch(store -> !unsound.containsKey(store) && !world.lost.contains(store));
         // No release waits for a store that is on its way out, or that was added after the check.
         unsound.keySet()
                 .removeIf(store -> store.heir != null
@@ -284,12 +297,16 @@ final class WatchedVolume {
         }
         world.say("released inode " + ino + " at version " + version);
         world.count(cold ? Event.RELEASE_OF_COLD_COPY : Event.RELEASE);
+        if (recalled && !unsound.isEmpty()) {
+            world.count(Event.RELEASE_BY_ONE_COPY);
+        }
         world.require(!pinned, "inode %d was released although it is pinned", ino);
         world.require(
                 verdicts.isEmpty()
                         || verdicts.stream()
                                 .anyMatch(rule -> rule.releases()
-                                        && rule.stores().stream().noneMatch(unsound::containsKey)
+                                        && (recalled && !rule.stores().isEmpty()
+                                                || rule.stores().stream().noneMatch(unsound::containsKey))
                                         && keepsStub(rule.stub(), range, state.size())),
                 "inode %d was released at version %d, %s, but its rule is %s; %s",
                 ino,

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,6 +29,10 @@ final class World {
     final Random random;
     final TreeHistory history = new TreeHistory();
     final Wishes wishes = new Wishes(this);
+
+    /** The data version at which each file was last staged. */
+    final Map<Long, Long> staged = new HashMap<>();
+
     final SeenBatches batches = new SeenBatches(this);
     final Map<Event, Integer> events = new EnumMap<>(Event.class);
 

@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +78,10 @@ final class MemberCopier {
     private final Set<Long> awaited = new HashSet<>();
 
     private final Set<Long> givenUp = new HashSet<>();
+
+    /** The files that are staged only for this repack. */
+    private final Set<Long> requested = new LinkedHashSet<>();
+
     private long confirmed;
 
     /** The files whose records have led to no sound copy, so that the kept states are asked. */
@@ -179,6 +184,7 @@ final class MemberCopier {
                 return awaited.size() < MAX_AWAITED;
             });
             since = confirmed > before ? clock.nanoTime() : since;
+            boolean lacksRoom = releaseCopied(staging);
             if (search(staging.stores(), earlier)) {
                 continue;
             }
@@ -189,7 +195,8 @@ final class MemberCopier {
             if (clock.nanoTime() - since >= TIMEOUT_NANOS) {
                 throw new IOException(files + " did not arrive in time: see 'scoutfs status', and repeat the command");
             }
-            job.progress(label.barcode() + ": waiting for " + files);
+            job.progress(label.barcode() + ": waiting for " + (lacksRoom ? "room on the data device, to stage " : "")
+                    + files);
             pause(pause);
         }
     }
@@ -213,9 +220,27 @@ final class MemberCopier {
         }
     }
 
-    private static boolean request(Staging staging, long ino) throws IOException {
+    /**
+     * Has the files released that are not awaited any more. Returns whether the data device is too full for stage
+     * requests.
+     */
+    private boolean releaseCopied(Staging staging) throws IOException {
         try {
-            staging.requestLoad(ino);
+            staging.requestRelease(
+                    requested.stream().filter(ino -> !awaited.contains(ino)).toList());
+            requested.retainAll(awaited);
+            return staging.volume().space().usedPercent()
+                    >= staging.context().pressure().requestPercent();
+        } catch (FsException e) {
+            throw new IOException("the volume has failed: " + Failures.reason(e), e);
+        }
+    }
+
+    private boolean request(Staging staging, long ino) throws IOException {
+        try {
+            if (staging.requestLoad(ino)) {
+                requested.add(ino);
+            }
             return true;
         } catch (DamagedObjectException | FsException e) {
             return false;

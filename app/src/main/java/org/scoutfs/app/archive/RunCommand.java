@@ -197,7 +197,8 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
                 stages,
                 interval * 1000,
                 pollMs,
-                catalogInterval * 1000,
+                // A benchmark needs thousands of states within minutes.
+                Long.getLong("scoutfs.catalog_ms", catalogInterval * 1000),
                 !noRecall);
     }
 

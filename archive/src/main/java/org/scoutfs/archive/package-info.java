@@ -48,9 +48,11 @@
  *       history, and the earlier states stay. States are ordered by number, not by time.
  *   <li>A file is released only at the version of its records, after each copy was found durable, sound and equal to
  *       it. A copy in a bucket also counts as sound if it was staged within the last hour or, if a setting allows it,
- *       by the server's checksum. What an offline block holds does not change until it is staged.
+ *       by the server's checksum. An unchanged file that was staged needs only the copy that it came from. What an
+ *       offline block holds does not change until it is staged.
  *   <li>A copy counts only if its store is active or retiring, and it is not known to be damaged. A file needs a copy
- *       in each store of its rule, also in one that cannot be opened now.
+ *       in each store of its rule, also in one that cannot be opened now. New changes are copied before the old files
+ *       that a store lacks.
  *   <li>Prune removes nothing that a file or a kept state names, except that a full store may give up the copies of
  *       removed files when no past is to be kept. It moves contents, and changes no record.
  *   <li>Only contents are ever cold, and only staging, verifying, restoring and copying between stores order their

@@ -23,19 +23,18 @@
  * (spec/filesystem/inode-index.md#moving-an-inode): so one with the same meta_seq is the same in every commit, and a
  * read may go on in a later one.
  *
- * <p><b>Making a volume anew.</b> {@link org.scoutfs.catalog.VolumeRestore} reads a catalog twice, or more often if it
- * has many entries:
+ * <p><b>Making a volume anew.</b> {@link org.scoutfs.catalog.VolumeRestore} reads a catalog twice:
  *
  * <pre>
  *   CatalogSource -> CatalogReader -> CatalogSurvey      first pass: numbers, quota rules, entries
- *                                  -> RestoredInodes     one pass, or several if there are many entries -> fs.Restoration
+ *                                  -> RestoredInodes     second pass -> fs.Restoration
  *   SortedEntries                                        entries by the inode that they name
  * </pre>
  *
  * <p>The items of all inodes are written in the order of their keys, so that the volume's trees only grow at their
  * ends. An entry belongs to two inodes: its directory, where the catalog has it, and the one that it names.
- * {@code SortedEntries} brings it there. A catalog with more entries than fit into memory is read once for each part of
- * the inodes that does.
+ * {@code SortedEntries} brings it there. Entries that do not fit into memory are sorted in a
+ * {@link org.scoutfs.catalog.TemporaryFile}.
  */
 @NullMarked
 package org.scoutfs.catalog;

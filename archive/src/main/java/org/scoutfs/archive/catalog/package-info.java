@@ -7,6 +7,7 @@
  * catalog/states/TIME-NUMBER-SEQ-ID     a state: a moment, and the segments that together have all records of it, newest first
  * catalog/ended/TIME-NUMBER-SEQ-ID      a thinned state: its first segment has the inodes whose names have ended with it
  * catalog/segments/ID                   a segment: sorted records, those that have changed in some time; never written again
+ * catalog/unfinished                    the segments of a complete state that is still being read (FirstState)
  * </pre>
  *
  * <h2>What holds at any moment</h2>
@@ -46,6 +47,21 @@
  *
  * <p>The last 64 KiB are read first. They have the root, so a key in a segment of up to a million inodes costs one more
  * read, in larger ones two. Reading a whole segment fetches up to 8 MiB at once.
+ *
+ * <h2>The index of removals</h2>
+ *
+ * <p>{@link org.scoutfs.archive.catalog.RemovalIndex} has records of the kind {@code VOLUME} and the inode 0, which
+ * earlier releases keep and ignore. Each value begins with the seq of a state, as 8 big-endian bytes.
+ *
+ * <pre>
+ * part 2                  the first state that the index covers, then 8 bytes of the SHA-256 of the super block's record.
+ *                         With another super block, an earlier release has written the state, and the index does not count
+ * part 2^61 + directory   the last state after which this directory, or one below it, has lost a name
+ * part 2^62 + hash        the last state in which a directory had a name that it has lost. The hash is 62 bits of the SHA-256
+ *                         of the directory's number and the name. The empty name stands for all, and /INO for a subdirectory
+ * </pre>
+ *
+ * <p>A merge of all segments drops the records that are older than all states.
  *
  * <h2>Memory</h2>
  *

@@ -121,12 +121,16 @@ public final class Archiver implements AutoCloseable {
             begunSeq = done.seq();
         }
 
-        /** Leaves all changes up to a seq to the old work. */
-        void skipTo(long seq) {
+        /**
+         * Leaves all changes up to a seq to the old work. The latest of them count as new too, unless they are
+         * released.
+         */
+        void skipTo(long seq) throws FsException {
+            long recent = old.recentSeq(done.seq(), seq);
             old.takeRange(done, seq);
-            done = new SeqEntry(seq, -1);
-            begunSeq = seq;
-            index.rewind(ChangeIndex.after(seq, -1));
+            done = recent > done.seq() ? new SeqEntry(recent, -1) : done;
+            begunSeq = done.seq();
+            index.rewind(ChangeIndex.after(done.seq(), done.ino()));
         }
     }
 
@@ -360,13 +364,10 @@ public final class Archiver implements AutoCloseable {
             at.skipTo(Math.max(at.begunSeq, volume.stableSeq()));
             return;
         }
-        if (!old.isEmpty()) {
-            // A released file stays old work, also if its name or its mode is new.
-            at.old.extendTo(at.begunSeq);
-            old.forEach(records::forget);
-            plan.due().removeIf(file -> old.contains(file.ino()));
-            plan.releasable().removeIf(old::contains);
-        }
+        batch.stream().filter(entry -> !at.old.covers(entry.seq())).forEach(entry -> old.remove(entry.ino()));
+        old.forEach(records::forget);
+        plan.due().removeIf(file -> old.contains(file.ino()));
+        plan.releasable().removeIf(old::contains);
         add(plan);
         at.done = batch.getLast();
     }

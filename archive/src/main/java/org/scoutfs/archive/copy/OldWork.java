@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +34,7 @@ final class OldWork {
     private static final long MIN_PORTION_BYTES = 1 << 20;
     private static final long FIRST_PORTION_BYTES = 4 << 20;
     private static final long MAX_PORTION_BYTES = 1 << 30;
+    static final int RECENT_FILES = 4096;
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -52,7 +52,7 @@ final class OldWork {
 
     /** The part of the index that the archiver has left behind. */
     private final class Range {
-        long lastSeq;
+        final long lastSeq;
         final ChangeIndex disk;
         final ChangeIndex rest;
 
@@ -108,12 +108,26 @@ final class OldWork {
         range = new Range(done, done.seq(), lastSeq);
     }
 
-    /** Takes over the released files up to a later seq too. The archiver has dealt with the others. */
-    void extendTo(long seq) {
-        Range at = Objects.requireNonNull(range);
-        boolean onDisk = at.isOnDisk();
-        at.lastSeq = Math.max(at.lastSeq, seq);
-        at.diskSeq = onDisk ? at.diskSeq : at.lastSeq + 1;
+    /**
+     * Returns the earliest seq of a range after which only a few files have changed. These may have been written since
+     * a restore, and should not wait for a pass through all others.
+     */
+    long recentSeq(long firstSeq, long lastSeq) throws FsException {
+        long low = firstSeq;
+        long high = lastSeq;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (volume.changed(new SeqEntry(middle + 1, 0), RECENT_FILES).size() < RECENT_FILES) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return high;
+    }
+
+    boolean covers(long seq) {
+        return range != null && seq <= range.lastSeq;
     }
 
     /** Whether files wait for their turn, so that no more should be {@linkplain #add added}. */
@@ -168,16 +182,13 @@ final class OldWork {
 
     private void readBatch(Range at) throws FsException, IOException {
         boolean onDisk = at.isOnDisk();
-        ChangeIndex index = onDisk ? at.disk : at.rest;
-        List<SeqEntry> batch =
-                index.next().stream().filter(entry -> entry.seq() <= at.lastSeq).toList();
+        List<SeqEntry> batch = (onDisk ? at.disk : at.rest)
+                .next().stream().filter(entry -> entry.seq() <= at.lastSeq).toList();
         if (batch.isEmpty()) {
             at.diskSeq = at.lastSeq + 1;
             range = onDisk ? at : null;
             return;
         }
-        // The range may grow over the entries that lie beyond it now.
-        index.rewind(ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino()));
         Map<Long, FileFacts> files = new HashMap<>();
         statuses.facts(batch.stream().map(SeqEntry::ino).toList(), (_, _) -> {})
                 .forEach(file -> files.put(file.ino(), file));

@@ -54,13 +54,6 @@ class OldWorkTest {
                 v.awaitCopies(meanwhile, A, B);
                 assertThat(v.copies(released.getLast())).containsExactly(A);
 
-                // A new name does not make a released file new work.
-                for (int i = 0; i < released.size(); i++) {
-                    v.move("/old" + i, "/renamed" + i);
-                }
-                v.awaitCopies(v.create("/later", 100), A, B);
-                assertThat(v.copies(released.getLast())).containsExactly(A);
-
                 f.slow.clear();
                 for (long ino : released) {
                     v.awaitCopies(ino, A, B);
@@ -69,6 +62,39 @@ class OldWorkTest {
                 v.pause(10);
                 v.stop();
                 assertThat(f.store(B).position().lead()).isNull();
+            });
+        }
+    }
+
+    @Test
+    void theLatestFilesGoFirstAndThenTheOthersOnDisk(@TempDir Path directory) throws Exception {
+        try (StoresFixture f = new StoresFixture(directory)) {
+            RuledVolume v = f.v;
+            f.run(() -> {
+                f.add(A);
+                long released = v.create("/released", LARGE);
+                long onDisk = v.create("/on disk", LARGE);
+                v.volume.sync();
+                for (int i = 0; i < OldWork.RECENT_FILES; i++) {
+                    v.create("/" + i, 0);
+                }
+                v.volume.sync();
+                long latest = v.create("/latest", LARGE);
+                f.start();
+                v.awaitCopies(latest, A);
+                v.pause(15);
+                v.stop();
+                f.release(released);
+
+                f.add(B);
+                f.slow.put(B, 3L);
+                f.start();
+                v.awaitCopies(latest, A, B);
+                assertThat(v.copies(onDisk)).containsExactly(A);
+                v.awaitCopies(onDisk, A, B);
+                assertThat(v.copies(released)).containsExactly(A);
+                v.awaitCopies(released, A, B);
+                v.stop();
             });
         }
     }

@@ -102,7 +102,7 @@ class Bucket(ThreadingHTTPServer):
 
     def page(self, query: dict[str, str]) -> Reply:
         prefix = query.get("prefix", "")
-        first = bisect.bisect_right(self.keys, max(prefix, query.get("continuation-token") or query.get("start-after", "")))
+        first = bisect.bisect_right(self.keys, max(prefix, query.get("continuation-token", ""), query.get("start-after", "")))
         end = bisect.bisect_left(self.keys, prefix + "\x7f")
         keys = self.keys[first:min(end, first + min(PAGE_KEYS, int(query.get("max-keys", PAGE_KEYS))))]
         rows = "".join(f"<Contents><Key>{key}</Key><LastModified>{time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime(found.seconds))}</LastModified>"

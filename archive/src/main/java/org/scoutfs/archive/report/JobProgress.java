@@ -44,7 +44,8 @@ public final class JobProgress {
      */
     public void at(String what, long done, long all) {
         if (!what.equals(step) || clock.nanoTime() - shownNanos >= SHOW_NANOS) {
-            show(String.format(Locale.ROOT, all < done || all == 0 ? "%s: %,d" : "%s: %,d of %,d", what, done, all)
+            show(String.format(Locale.ROOT, "%s: %,d", what, done)
+                    + (all < done || all == 0 ? "" : String.format(Locale.ROOT, " of %,d", all))
                     + timeLeft(what, done, all));
         }
     }

@@ -6,6 +6,7 @@ import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -118,10 +119,11 @@ class SkippedPastTest {
                 assertThat(new RemovalIndex(catalog.lookup(all.getLast())).mayHaveLostBelow(quiet, all.getFirst()))
                         .isFalse();
                 PresentFiles present = PresentFiles.of(v.volume);
+                // It does not know what has changed, so the search skips nothing.
+                PresentFiles unaided = (inos, asker) -> new HashSet<>(present.existing(inos, asker));
                 for (int first = 0; first < all.size(); first += 5) {
                     List<CatalogState> states = all.subList(first, all.size());
-                    assertThat(deleted(catalog, states, present))
-                            .isEqualTo(deleted(catalog, states, present::existing));
+                    assertThat(deleted(catalog, states, present)).isEqualTo(deleted(catalog, states, unaided));
                 }
                 assertThat(deleted(catalog, all, present)).isNotEmpty();
                 for (int i = 0; i < 100; i++) {

@@ -152,7 +152,7 @@ def disasters(site: Site) -> None:
     with job(site, "store retire"):
         site.archive("store", "retire", "a", "--to=c")
     with job(site, "store lose"):
-        site.archive("store", "lose", "b")
+        site.archive("store", "lose", "--force", "b")
     site.run("umount", site.mount)
 
 

@@ -16,6 +16,7 @@ import org.scoutfs.format.Le;
  */
 final class SegmentReader {
     private static final int TAIL_BYTES = 64 << 10;
+    private static final int MAX_AHEAD_BYTES = 2 << 20;
 
     private final SegmentBytes from;
     private final Segment segment;
@@ -23,6 +24,11 @@ final class SegmentReader {
     private final long tailAt;
     private final ByteBuffer tail;
     private final SegmentTrailer trailer;
+
+    /** The bytes that the last lookup has read, from {@link #aheadAt} on. */
+    private ByteBuffer ahead = ByteBuffer.allocate(0);
+
+    private long aheadAt;
 
     SegmentReader(SegmentBytes from, Segment segment, BlockCache cache) throws IOException {
         this.from = from;
@@ -93,7 +99,22 @@ final class SegmentReader {
         if (position < 0 || length < PackedBlock.HEADER || position > end() - length) {
             throw damaged("is damaged, it has no block at " + position);
         }
-        return cache.get(segment.id(), position, () -> unpack(read(position, length), position));
+        return cache.get(segment.id(), position, () -> unpack(readAhead(position, length), position));
+    }
+
+    /** Reads a block. While lookups go from each block to the next, each request reads twice as much as the last. */
+    private ByteBuffer readAhead(long position, int length) throws IOException {
+        long aheadEnd = aheadAt + ahead.limit();
+        if (position >= tailAt) {
+            return read(position, length);
+        }
+        if (position < aheadAt || position + length > aheadEnd) {
+            boolean follows = position >= aheadAt && position <= aheadEnd;
+            long bytes = follows ? Math.min(Math.min(2L * ahead.limit(), MAX_AHEAD_BYTES), end() - position) : 0;
+            ahead = read(position, (int) Math.max(length, bytes));
+            aheadAt = position;
+        }
+        return ahead.slice((int) (position - aheadAt), length);
     }
 
     private BlockExtent blockOf(CatalogRecord key) throws IOException {

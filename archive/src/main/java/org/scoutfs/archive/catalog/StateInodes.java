@@ -118,7 +118,7 @@ final class StateInodes {
                     a = earlier.get(), b = next.get()) {
                 int order = a == null ? 1 : b == null ? -1 : RecordKeys.compare(a, b);
                 if (a == null || b == null || order != 0 || !Arrays.equals(a.value(), b.value())) {
-                    read(Objects.requireNonNull(order <= 0 ? a : b));
+                    read(Objects.requireNonNull(order <= 0 ? a : b), order <= 0);
                 }
                 if (order <= 0) {
                     earlier.next();
@@ -129,9 +129,12 @@ final class StateInodes {
             }
         }
 
-        private void read(CatalogRecord key) throws FsException, IOException {
+        private void read(CatalogRecord key, boolean isOwn) throws FsException, IOException {
             long ino = key.ino();
-            CatalogInode inode = known.contains(ino) && !removed.contains(ino) ? inode(own, ino) : null;
+            if (!known.contains(ino) || removed.contains(ino)) {
+                return;
+            }
+            CatalogInode inode = isOwn && key.kind() == Kind.INODE ? CatalogInode.decode(key.value()) : inode(own, ino);
             if (inode == null) {
                 return;
             }

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.catalog.CatalogRecord;
@@ -18,7 +20,11 @@ import org.scoutfs.catalog.CatalogRecord.Kind;
 class SegmentTest {
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    private record Bytes(byte[] all) implements SegmentBytes {
+    private record Bytes(byte[] all, AtomicInteger reads) implements SegmentBytes {
+        Bytes(byte[] all) {
+            this(all, new AtomicInteger());
+        }
+
         @Override
         public String name() {
             return "segment";
@@ -31,6 +37,7 @@ class SegmentTest {
 
         @Override
         public void read(long position, ByteBuffer to) {
+            reads.incrementAndGet();
             to.put(all, (int) position, to.remaining());
         }
     }
@@ -83,6 +90,15 @@ class SegmentTest {
         SegmentReader reader = new SegmentReader(new Bytes(out.toByteArray()), segment, new BlockCache());
 
         assertThat(rest(new SegmentCursor(reader, 0, RecordKeys.first(0)))).containsExactlyElementsOf(records.values());
+        Bytes counted = new Bytes(out.toByteArray());
+        SegmentReader ascending = new SegmentReader(counted, segment, new BlockCache());
+        for (CatalogRecord record : records.keySet()) {
+            assertThat(ModelVolume.text(Objects.requireNonNull(ascending.get(record))))
+                    .isEqualTo(records.get(record));
+        }
+        if (blockBytes > 100_000) {
+            assertThat(counted.reads().get()).isLessThan(10);
+        }
         for (int i = 0; i < 300; i++) {
             CatalogRecord key = RecordKeys.of(
                     random.nextInt(5) == 0 ? random.nextLong() : random.nextInt(count),

@@ -139,19 +139,19 @@ final class ObjectSearch {
         String name = last.now().object();
         ObjectStorage.Info info = sound.get(name);
         try {
-            if (info == null || info.bytes() < end(last)) {
+            if (info == null || info.name().equals(name) && info.bytes() < end(last)) {
 
                 info = store.inspect(last.now());
             }
         } catch (ObjectException e) {
             return checkDamagedPack(copies, e, copyOf, found);
         }
-        if (!info.name().equals(name)) {
-            return false;
-        }
         sound.put(name, info);
         if (sound.size() > MAX_KNOWN_OBJECTS) {
             sound.pollFirstEntry();
+        }
+        if (!info.name().equals(name)) {
+            return false;
         }
         copies.stream().map(copyOf).forEach((info.cold() ? found.cold : found.warm)::add);
         return true;

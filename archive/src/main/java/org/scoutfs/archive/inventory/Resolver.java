@@ -143,14 +143,18 @@ public final class Resolver {
             CopyLocation.Part first = need.location().in();
             if (first != null && listed.contains(MovedObjects.PREFIX + object)) {
                 List<CopyLocation.Part> chain = chainFrom(first, view);
-                for (CopyLocation.Part part : chain.subList(1, chain.size())) {
-                    inventory.add(need.movedTo(part));
-                }
+                addMoves(need, chain, inventory);
                 found = leadsTo(chain, need.record().object().digest(), view);
             }
             if (!found) {
                 inventory.add(need.unresolved());
             }
+        }
+    }
+
+    private static void addMoves(Need need, List<CopyLocation.Part> chain, Inventory inventory) throws IOException {
+        for (CopyLocation.Part part : chain.subList(1, chain.size())) {
+            inventory.add(need.movedTo(part));
         }
     }
 

@@ -66,7 +66,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         4,
                         "a restore does not name the files that it leaves empty",
-                        "restore/VolumeFromStore.fill",
+                        "restore/VolumeFromStore.finish",
                         "list",
                         "lists it as null",
                         Feature.RESTORES),

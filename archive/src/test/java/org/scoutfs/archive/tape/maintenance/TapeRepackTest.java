@@ -218,10 +218,14 @@ class TapeRepackTest {
             site.places.add(second);
             site.start(0);
             jobs.inAgent("repack", "A0");
+            for (long ino : files) {
+                site.await(
+                        "what was staged for the repack is released",
+                        () -> site.facts(ino).stat().onlineBlocks() == 0);
+            }
             site.stopAgents();
 
             assertThat(jobs.store().damage().inos()).isEmpty();
-            site.release(files);
             site.places.removeLast();
             jobs.assertStaged(files);
         });

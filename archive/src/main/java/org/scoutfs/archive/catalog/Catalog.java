@@ -348,8 +348,7 @@ public final class Catalog {
                 try {
                     List<Segment> own = read.get(i);
                     // After a failure, verify the segments first: many states may share a damaged one, and each would
-                    // be
-                    // read from its beginning.
+                    // be read from its beginning.
                     if (!failed || check.failures(state).isEmpty()) {
                         inodes.readEarlier(state, own);
                         continue;

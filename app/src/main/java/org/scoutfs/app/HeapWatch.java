@@ -13,9 +13,13 @@ final class HeapWatch {
     /** The young generation has up to 128 MiB of this. */
     private static final long GARBAGE_BYTES = 160L << 20;
 
+    /** An agent takes hours to gather that much in the old generation, and would seem to leak all the while. */
+    static final long MAX_POLLS = 5 * 60_000 / POLL_MS;
+
     private final LongSupplier usedBytes;
     private final Runnable collect;
     private long liveBytes;
+    private long polls;
 
     HeapWatch(LongSupplier usedBytes, Runnable collect) {
         this.usedBytes = usedBytes;
@@ -41,7 +45,9 @@ final class HeapWatch {
     }
 
     void poll() {
-        if (usedBytes.getAsLong() > liveBytes + Math.max(GARBAGE_BYTES, liveBytes / 2)) {
+        polls++;
+        if (polls == MAX_POLLS || usedBytes.getAsLong() > liveBytes + Math.max(GARBAGE_BYTES, liveBytes / 2)) {
+            polls = 0;
             collect.run();
             liveBytes = usedBytes.getAsLong();
         }

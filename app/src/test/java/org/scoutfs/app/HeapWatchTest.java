@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,5 +27,17 @@ class HeapWatchTest {
         }
 
         assertThat(collections).hasValueBetween(1, maxCollections);
+    }
+
+    @Test
+    void garbageThatGathersSlowlyIsCollectedAllTheSame() {
+        AtomicInteger collections = new AtomicInteger();
+        HeapWatch watch = new HeapWatch(() -> 100 * MIB, collections::incrementAndGet);
+
+        for (long poll = 0; poll < 3 * HeapWatch.MAX_POLLS; poll++) {
+            watch.poll();
+        }
+
+        assertThat(collections).hasValue(3);
     }
 }

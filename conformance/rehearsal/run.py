@@ -36,6 +36,7 @@ def parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="conformance/rehearsal/run.py", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seconds", type=float, default=300, help="how long the users work, or until each fault has come once; default 300")
     parser.add_argument("--pace", type=float, default=12, metavar="MIB", help="all users together move at most so much in a second; default 12")
+    parser.add_argument("--pause", type=float, default=45, metavar="SECONDS", help="the mean time between two prunes, and two thirds of that between two verifications; default 45")
     parser.add_argument("--users", type=int, default=2, choices=(1, 2), help="on each host; default 2")
     parser.add_argument("--device", type=int, default=128, metavar="MIB", help="size of the data device; the files take three times as much; default 128")
     parser.add_argument("--faults", nargs="*", choices=KINDS, default=list(KINDS), metavar="KIND", help="default: all of " + ", ".join(KINDS))
@@ -56,7 +57,7 @@ def work(options: argparse.Namespace, hosts: list[Host], stores: Stores, model: 
         remote = [NfsUser(hosts[0], model, chance("nfs"), options.device * MIB), SambaUser(hosts[1], model, chance("samba"), options.device * MIB)]
     users += remote
     upkeep, levels = Upkeep(hosts, stores, users), Levels(hosts, users)
-    pause_seconds = min(45, options.seconds / 3)
+    pause_seconds = min(options.pause, options.seconds / 3)
     judges_levels = options.seconds >= LEVEL_SECONDS
     threads = [spawn(user.name, functools.partial(user.live, stop, options.pace * MIB / len(users))) for user in users]
     threads += [spawn("prune", lambda: upkeep.repeat(upkeep.prune, upkeep.pruning, chance("prune"), pause_seconds, stop)),

@@ -145,8 +145,12 @@ public final class StatusCommand extends ListingCommand {
             throws FsException, IOException {
         List<String> notes = new ArrayList<>();
         for (ArchiveStore store : stores) {
-            remarks(volume, target.mountPath(), store)
-                    .values()
+            Map<String, String> reported = ArchiveProgress.reportOfArchiver(store, nowSeconds);
+            Stream.concat(
+                            remarks(volume, target.mountPath(), store).values().stream(),
+                            Stream.of(AgentStatuses.CATALOG_PROGRESS, AgentStatuses.CATALOG_REMARK)
+                                    .filter(reported::containsKey)
+                                    .map(reported::get))
                     .forEach(text -> notes.add(ShownText.of(store.location() + ": " + text)));
         }
         return new ArchiveSummary(

@@ -207,6 +207,7 @@ class StoreLifeIT {
                 .containsPattern("old +active +nothing +none")
                 .containsPattern("second +active +nothing +none")
                 .doesNotContain("position");
+        theSummaryShowsWhatTheCatalogIsDoing();
         assertThat(status()).contains(place("old"), place("second"));
         aCopyOfAStoreIsNotWellEvenWithoutAnAgent();
         assertThat(succeed("verify", "--budget", "1G", "--agent-options")).contains(place("old"), place("second"));
@@ -214,6 +215,15 @@ class StoreLifeIT {
         assertThat(succeed("ls", "/")).contains("present").doesNotContain("deleted");
 
         assertThat(restorePath("deleted")).hasContent("deleted");
+    }
+
+    private static void theSummaryShowsWhatTheCatalogIsDoing() throws IOException {
+        Path report = Files.writeString(
+                dir.resolve("second/status/other"),
+                "time %d\narchives true\ncatalog_progress inodes read: 5 of 9\ncatalog_remark too many changes\n"
+                        .formatted(Instant.now().getEpochSecond() + 1));
+        assertThat(succeed("status", "--summary")).contains("inodes read: 5 of 9", "too many changes");
+        Files.delete(report);
     }
 
     private static void aCopyOfAStoreIsNotWellEvenWithoutAnAgent() throws Exception {

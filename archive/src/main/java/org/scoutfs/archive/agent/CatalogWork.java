@@ -18,6 +18,7 @@ import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -30,6 +31,7 @@ import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Keeps the catalog in one store up to date while this agent is the one that archives into it, so that the volume can
@@ -55,6 +57,8 @@ final class CatalogWork implements AutoCloseable {
     private volatile @Nullable CatalogKeeper keeper;
 
     /** The {@link StoreWork#term} in which {@code keeper} was opened. */
+    private @Nullable RemovalIndexer removals;
+
     private long term;
     /** Whether the volume has its {@link CatalogMark}, which it gets with the first state. */
     private boolean marked;
@@ -103,7 +107,7 @@ final class CatalogWork implements AutoCloseable {
     String status() {
         JobProgress first = reading;
         String text = first == null ? "" : first.text();
-        return status + (text.isEmpty() ? "" : "catalog_progress " + text + "\n") + listener.status();
+        return status + (text.isEmpty() ? "" : AgentStatuses.CATALOG_PROGRESS + " " + text + "\n") + listener.status();
     }
 
     /**
@@ -196,7 +200,7 @@ final class CatalogWork implements AutoCloseable {
         if (read == CatalogKeeper.Read.CHANGED) {
             unsaved.saveBusyNames(kept);
             work.history().confirm();
-            status = status(kept.publish(), kept.costs());
+            status = status(kept.publish(), kept.costs()) + shortfallLine();
             if (complete) {
                 rebuild = false;
                 catalog.clearRebuildRequest();
@@ -216,6 +220,16 @@ final class CatalogWork implements AutoCloseable {
             listener.latestIs(latest, records);
         }
         return read != CatalogKeeper.Read.INCOMPLETE;
+    }
+
+    private String shortfallLine() {
+        if (removals == null || removals.shortfall().isEmpty()) {
+            return "";
+        }
+        String text = "the latest state of the catalog does not list all removed names, so 'deleted', 'log' and"
+                + " 'undelete' take longer: " + ShownText.of(removals.shortfall());
+        log.info(store.location() + ": " + text);
+        return AgentStatuses.CATALOG_REMARK + " " + text + "\n";
     }
 
     private static String status(CatalogState state, CatalogKeeper.Costs costs) {
@@ -244,12 +258,13 @@ final class CatalogWork implements AutoCloseable {
         marked = false;
         Catalog guarded = catalogOfTerm(term);
         VolumeIndexes indexes = volume.indexes();
+        removals = indexes == null ? null : new RemovalIndexer(guarded, indexes::directoriesAbove, clock);
         CatalogKeeper kept = new CatalogKeeper(
                 guarded,
                 (afterSeq, visitor) -> opened.read(afterSeq, watched(visitor)),
                 clock,
                 new FirstState(guarded, new WholeVolume(opened)),
-                indexes == null ? null : new RemovalIndexer(guarded, indexes::directoriesAbove, clock));
+                removals);
         keeper = kept;
         kept.startAt(work.history().firstState());
         return kept;

@@ -17,6 +17,7 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.host.HostClock;
@@ -39,6 +40,7 @@ public final class RemovalIndexer {
     private final Parents parents;
     private final HostClock clock;
     private final SegmentReaders readers;
+    private String shortfall = "";
 
     /** Finds directories in the volume. */
     @FunctionalInterface
@@ -57,10 +59,16 @@ public final class RemovalIndexer {
         this.readers = catalog.smallReaders();
     }
 
+    /** Says why searches have to read more of the latest state than usual. Empty if they do not. */
+    public String shortfall() {
+        return shortfall;
+    }
+
     /** @param base the state that the update builds on; null if it has the whole volume */
     void addTo(CatalogUpdate update, @Nullable CatalogState base, long seq, CatalogRecord superBlock)
             throws FsException, IOException {
         long firstSeq = seq;
+        shortfall = "";
         try (RecordSorter found = new RecordSorter(MEMORY_BYTES)) {
             if (base != null) {
                 CatalogLookup before = catalog.lookup(base, readers);
@@ -71,6 +79,7 @@ public final class RemovalIndexer {
             }
         } catch (ObjectException | FsException e) {
             // Damage must not keep the state from being written. Searches then read all states before this one.
+            shortfall = Reason.of(e);
         }
         update.add(RemovalIndex.coverage(firstSeq, superBlock));
     }
@@ -96,6 +105,7 @@ public final class RemovalIndexer {
                 CatalogInode inode = record.kind() == Kind.INODE ? CatalogInode.decode(record.value()) : null;
                 if (inode != null && Modes.isDirectory(inode.item().mode()) && !compare(record.ino(), inode, changes)) {
                     lost(record.ino(), RemovalIndex.ANY_NAME);
+                    shortfall = "too many directories have changed at once";
                 }
                 if (losers.size() >= BATCH) {
                     markTrees();

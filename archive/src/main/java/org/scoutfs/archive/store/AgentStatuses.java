@@ -24,6 +24,12 @@ public final class AgentStatuses {
     /** The name of the status line by which an agent confirms that it copies no more files into the store. */
     public static final String RETIRING = "retiring";
 
+    /** The name of the status line that says how far a complete state of the catalog is. */
+    public static final String CATALOG_PROGRESS = "catalog_progress";
+
+    /** The name of the status line that says what the latest state of the catalog has left undone. */
+    public static final String CATALOG_REMARK = "catalog_remark";
+
     private static final String FOLDER = "status/";
     private static final long FORMER_SECONDS = TimeUnit.DAYS.toSeconds(1);
 

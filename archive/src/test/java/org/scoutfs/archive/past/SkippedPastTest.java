@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.stores.StoresFixture.A;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
@@ -18,13 +21,16 @@ import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.catalog.RemovalIndex;
+import org.scoutfs.archive.catalog.RemovalIndexer;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.stores.StoresFixture;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.device.Seeds;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.host.HostClock;
 import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.Vfs;
@@ -165,6 +171,52 @@ class SkippedPastTest {
                 RemovalIndex index = new RemovalIndex(catalog.lookup(latest));
                 assertThat(index.mayHaveLostBelow(parent, first)).isTrue();
                 assertThat(index.mayHaveLostBelow(parent, latest)).isFalse();
+            });
+        }
+    }
+
+    @Test
+    void anIndexThatWasCutShortSaysWhyAndHidesNothing(@TempDir Path directory) throws Exception {
+        try (StoresFixture f = new StoresFixture(directory)) {
+            RuledVolume v = f.v;
+            f.run(() -> {
+                f.add(A);
+                long parent = v.directory("/d");
+                for (String name : NAMES) {
+                    v.create("/d/" + name, 0);
+                }
+                f.start();
+                f.awaitState(A);
+                v.stop();
+                Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+                AtomicLong hours = new AtomicLong();
+                HostClock racing = (HostClock) Proxy.newProxyInstance(
+                        HostClock.class.getClassLoader(),
+                        new Class<?>[] {HostClock.class},
+                        (_, _, _) -> TimeUnit.HOURS.toNanos(hours.incrementAndGet()));
+                RemovalIndexer.Parents broken = _ -> {
+                    throw new FsException(Errno.EIO, "a bad block");
+                };
+                List<RemovalIndexer> indexers = List.of(
+                        new RemovalIndexer(catalog, _ -> Set.of(), v.clock()),
+                        new RemovalIndexer(catalog, _ -> Set.of(), racing),
+                        new RemovalIndexer(catalog, broken, v.clock()));
+
+                for (int i = 0; i < indexers.size(); i++) {
+                    CatalogState before = Objects.requireNonNull(catalog.latest());
+                    v.vfs.unlink(CALLER, parent, NameText.encode(NAMES.get(i)));
+                    v.volume.sync();
+                    try (CommittedChanges changes = Objects.requireNonNull(v.volume.changes());
+                            CatalogKeeper keeper =
+                                    new CatalogKeeper(catalog, changes, v.clock(), null, indexers.get(i))) {
+                        RemovalIndex index = new RemovalIndex(catalog.lookup(Objects.requireNonNull(keeper.update())));
+                        assertThat(index.mayHaveLostBelow(parent, before)).isTrue();
+                    }
+                }
+
+                assertThat(indexers.get(0).shortfall()).isEmpty();
+                assertThat(indexers.get(1).shortfall()).contains("too many directories");
+                assertThat(indexers.get(2).shortfall()).contains("a bad block");
             });
         }
     }

@@ -16,6 +16,7 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.ReadTimes;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 
 /**
  * Removes the control data of deleted objects, and the temporary objects that killed writers have left. Not
@@ -28,9 +29,11 @@ final class Orphans {
 
     private final ArchiveStore store;
     private final Deletions deletions;
+    private final Report report;
     private final long memoryBytes;
 
-    Orphans(ArchiveStore store, Deletions deletions, long memoryBytes) {
+    Orphans(ArchiveStore store, Deletions deletions, Report report, long memoryBytes) {
+        this.report = report;
         this.store = store;
         this.deletions = deletions;
         this.memoryBytes = memoryBytes;
@@ -125,6 +128,7 @@ final class Orphans {
         } catch (IOException e) {
             // A full store takes no copy of its lists, which are then read one by one.
             store.checkPresent();
+            report.line("the lists of moved files are not combined, so later jobs need more requests: " + Reason.of(e));
         }
     }
 

@@ -95,7 +95,7 @@ public final class Prune {
                 new Catalog(store.storage(this::checkBeforeCatalogChange), host.clock(), host.random()::nextLong);
         this.stamps = new Stamps(volume, store, host);
         stamps.guard();
-        this.report = new Report(log, store.location(), options.dryRun());
+        this.report = new Report(log, host.clock(), store.location(), options.dryRun());
     }
 
     /**
@@ -285,8 +285,10 @@ public final class Prune {
             // The states that stay, own and inherited, say what is needed.
             NeedReader needs = new NeedReader(
                     survey.resolver(), host.clock(), need -> survey.inventory().add(need.brief()));
-            LatestState latest =
-                    states.forEachKeptInode((state, ino, inode) -> needs.readInode(store.id(), state, ino, inode));
+            LatestState latest = states.forEachKeptInode((state, ino, inode) -> {
+                report.read();
+                needs.readInode(store.id(), state, ino, inode);
+            });
             NextState next = new NextState(store, catalog, latest, besideAgent, now);
             if (!new InheritancePruner(volume, store, host.clock(), options, report, this::checkVolume)
                     .run(survey.resolver().inheritances(), needs, now)) {
@@ -309,7 +311,7 @@ public final class Prune {
             }
 
             // The control data of deleted objects goes last.
-            Orphans orphans = new Orphans(store, deletions, memoryBytes);
+            Orphans orphans = new Orphans(store, deletions, report, memoryBytes);
             orphans.removeTemporaries(Math.min(cutOff, now - Leftovers.OTHERS_SECONDS));
             if (lock.isTaken()) {
                 orphans.removeTables(survey, now - 1);

@@ -6,22 +6,27 @@ import java.util.List;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
 
 /** Counts what a prune does, and prints it. Not thread-safe. */
 public final class Report {
     private final AgentLog log;
+    private final JobProgress progress;
     private final String location;
     private final boolean dryRun;
 
+    private long inodes;
     private long objects;
     private long bytes;
     private long kept;
     private long moved;
     private long problems;
 
-    Report(AgentLog log, String location, boolean dryRun) {
+    Report(AgentLog log, HostClock clock, String location, boolean dryRun) {
+        this.progress = new JobProgress(log, clock);
         this.log = log;
         this.location = location;
         this.dryRun = dryRun;
@@ -48,7 +53,12 @@ public final class Report {
 
     public void kept(long count) {
         kept += count;
-        log.progress("kept " + Counted.of(kept, "object") + ", removed " + objects);
+        progress.at("step 2 of 2, copies checked", kept + objects, 0);
+    }
+
+    /** Counts an inode of the catalog. */
+    void read() {
+        progress.at("step 1 of 2, inodes read", ++inodes, 0);
     }
 
     /** Resets the count of kept copies, because all objects are about to be checked again. */

@@ -187,13 +187,19 @@ public final class SortedLines implements AutoCloseable {
 
         @Override
         public @Nullable String next() throws IOException {
-            StringBuilder line = new StringBuilder();
+            String line = "";
             while (buffer.hasRemaining() || fill()) {
-                char c = (char) buffer.get();
-                if (c == '\n') {
-                    return line.toString();
+                byte[] bytes = buffer.array();
+                int from = buffer.position();
+                int to = from;
+                while (to < buffer.limit() && bytes[to] != '\n') {
+                    to++;
                 }
-                line.append(c);
+                line = line.concat(new String(bytes, from, to - from, US_ASCII));
+                buffer.position(Math.min(to + 1, buffer.limit()));
+                if (to < buffer.limit()) {
+                    return line;
+                }
             }
             return null;
         }

@@ -156,6 +156,12 @@ public final class Inventory implements AutoCloseable {
             return seek(key(part.object(), part.offset()));
         }
 
+        /** Skips the remaining copies in an object. The order must be {@link #BY_LOCATION}. */
+        void skipRestOf(String object) throws IOException {
+            // In a key, a blank follows the name.
+            boolean _ = seek(object + (char) (' ' + 1));
+        }
+
         /** Returns the next copy, with all who need it; null at the end. */
         public @Nullable Need next() throws IOException {
             String line = rest.next();

@@ -1,7 +1,7 @@
 package org.scoutfs.archive.inventory;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -45,14 +45,13 @@ public record Need(
 
     /** Returns this need with those of some records added to its twins that have the same contents. */
     public Need withTwinsAmong(List<ArchiveRecord> others) {
-        Stream<ArchiveRecord> more = others.stream().filter(other -> record.isTwin(other) && !isAt(other));
-        return new Need(
-                record,
-                resolved,
-                byFile,
-                state,
-                required,
-                Stream.concat(twins.stream(), more).distinct().toList());
+        List<ArchiveRecord> all = new ArrayList<>(twins);
+        for (ArchiveRecord other : others) {
+            if (record.isTwin(other) && !isAt(other) && !all.contains(other)) {
+                all.add(other);
+            }
+        }
+        return new Need(record, resolved, byFile, state, required, List.copyOf(all));
     }
 
     /** Returns this need without sums and twins, which take most of the room in an inventory. */

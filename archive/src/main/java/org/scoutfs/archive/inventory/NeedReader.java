@@ -180,11 +180,12 @@ public final class NeedReader {
             Map<ArchiveRecord, Boolean> records) {
         // An interim copy may have been read while its file changed, so only the digest shows its twins.
         boolean interim = records.getOrDefault(named, false);
-        List<ArchiveRecord> others = records.entrySet().stream()
-                .filter(other -> !(interim || other.getValue())
-                        || other.getKey().object().equals(named.object()))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<ArchiveRecord> others = new ArrayList<>();
+        records.forEach((other, otherInterim) -> {
+            if (!(interim || otherInterim) || other.object().equals(named.object())) {
+                others.add(other);
+            }
+        });
         return new Need(
                         copy == null ? named : copy,
                         copy != null,

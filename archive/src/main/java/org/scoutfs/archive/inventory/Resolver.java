@@ -145,6 +145,8 @@ public final class Resolver {
                 List<CopyLocation.Part> chain = chainFrom(first, view);
                 addMoves(need, chain, inventory);
                 found = leadsTo(chain, need.record().object().digest(), view);
+            } else if (found && first != null) {
+                needs.skipRestOf(object);
             }
             if (!found) {
                 inventory.add(need.unresolved());

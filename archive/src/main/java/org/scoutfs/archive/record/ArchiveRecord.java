@@ -3,13 +3,11 @@ package org.scoutfs.archive.record;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
@@ -45,8 +43,8 @@ public record ArchiveRecord(
         String sha256,
         String earlierSum) {
     private static final String INTERIM = ".interim";
-    private static final Pattern RECORD_NAME =
-            Pattern.compile(Pattern.quote(ArchiveStore.RECORD) + "(\\.\\p{XDigit}{16})?");
+    private static final int ID_DIGITS = 16;
+    private static final int BILLION = 1_000_000_000;
 
     /** Creates a record without sums. */
     public ArchiveRecord(long store, CopyLocation location, long size, Timespec mtime, long archivedSeconds) {
@@ -82,6 +80,16 @@ public record ArchiveRecord(
     /** Returns the interim copy from an inode of the catalog, like {@link #interim(long, VolumeFile, ArchiveStore)}. */
     public static @Nullable ArchiveRecord interim(long ino, CatalogInode inode, ArchiveStore store) {
         return later(parseIfOwn(attribute(inode, interimName(store)), ino, store), of(ino, inode, store));
+    }
+
+    /** Whether this is the name of a record, with or without the id of its store. */
+    private static boolean isRecordName(String name) {
+        int dot = ArchiveStore.RECORD.length();
+        boolean hasId = name.length() == dot + 1 + ID_DIGITS && name.charAt(dot) == '.';
+        for (int i = dot + 1; hasId && i < name.length(); i++) {
+            hasId = HexFormat.isHexDigit(name.charAt(i));
+        }
+        return (hasId || name.length() == dot) && name.startsWith(ArchiveStore.RECORD);
     }
 
     private static @Nullable ArchiveRecord later(@Nullable ArchiveRecord one, @Nullable ArchiveRecord than) {
@@ -144,10 +152,7 @@ public record ArchiveRecord(
     public static List<ArchiveRecord> all(FileFacts file) {
         List<ArchiveRecord> records = new ArrayList<>();
         file.attributes().forEach((name, value) -> {
-            ArchiveRecord record = name.startsWith(ArchiveStore.RECORD)
-                            && RECORD_NAME.matcher(name).matches()
-                    ? parse(value)
-                    : null;
+            ArchiveRecord record = isRecordName(name) ? parse(value) : null;
             if (record != null && record.object().ino() == file.ino()) {
                 records.add(record);
             }
@@ -166,7 +171,7 @@ public record ArchiveRecord(
             String name = NameText.decode(xattr.name());
             boolean interim = name.endsWith(INTERIM);
             String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
-            ArchiveRecord record = RECORD_NAME.matcher(plain).matches() ? parse(NameText.decode(xattr.value())) : null;
+            ArchiveRecord record = isRecordName(plain) ? parse(NameText.decode(xattr.value())) : null;
             if (record != null && record.object().ino() == ino) {
                 records.merge(record, interim, Boolean::logicalAnd);
             }
@@ -199,18 +204,18 @@ public record ArchiveRecord(
 
     public String text() {
         CopyLocation.Part in = location.in();
-        return String.format(
-                Locale.ROOT,
-                "v=1 store=%s object=%s size=%d mtime=%d.%09d archived=%d%s%s%s",
-                HexFormat.of().toHexDigits(store),
-                object(),
-                size,
-                mtime.seconds(),
-                mtime.nanos(),
-                archivedSeconds,
-                in == null ? "" : " in=" + in,
-                sha256.isEmpty() ? "" : " sha256=" + sha256,
-                earlierSum.isEmpty() ? "" : " earlier=" + earlierSum);
+
+        return "v=1 store=" + HexFormat.of().toHexDigits(store) + " object=" + object() + " size=" + size + " mtime="
+                + mtime.seconds() + "." + nineDigits(mtime.nanos()) + " archived=" + archivedSeconds
+                + (in == null ? "" : " in=" + in)
+                + (sha256.isEmpty() ? "" : " sha256=" + sha256)
+                + (earlierSum.isEmpty() ? "" : " earlier=" + earlierSum);
+    }
+
+    private static String nineDigits(int nanos) {
+        return nanos >= 0 && nanos < BILLION
+                ? Integer.toString(BILLION + nanos).substring(1)
+                : String.format(Locale.ROOT, "%09d", nanos);
     }
 
     /** Parses a record. Returns null if the text is null, or has a form that this version of ScoutFS does not know. */
@@ -219,31 +224,36 @@ public record ArchiveRecord(
     }
 
     private static @Nullable ArchiveRecord parseWords(String text) {
-        Map<String, String> words = new HashMap<>();
-        for (String word : text.split(" ", -1)) {
-            int at = word.indexOf('=');
-            if (at > 0) {
-                words.put(word.substring(0, at), word.substring(at + 1));
-            }
-        }
         try {
-            ObjectName object = ObjectName.parse(words.getOrDefault("object", ""));
-            if (object == null || !"1".equals(words.get("v"))) {
+            ObjectName object = ObjectName.parse(word(text, "object="));
+            if (object == null || !word(text, "v=").equals("1")) {
                 return null;
             }
-            String in = words.get("in");
-            String[] mtime = words.getOrDefault("mtime", "").split("\\.", -1);
+            String in = word(text, "in=");
+            String[] mtime = word(text, "mtime=").split("\\.", -1);
             return new ArchiveRecord(
-                    HexFormat.fromHexDigitsToLong(words.getOrDefault("store", "")),
-                    new CopyLocation(object, in == null ? null : CopyLocation.Part.parse(in)),
-                    Long.parseLong(words.getOrDefault("size", "")),
+                    HexFormat.fromHexDigitsToLong(word(text, "store=")),
+                    new CopyLocation(object, in.isEmpty() ? null : CopyLocation.Part.parse(in)),
+                    Long.parseLong(word(text, "size=")),
                     new Timespec(Long.parseLong(mtime[0]), Integer.parseInt(mtime[1])),
-                    Long.parseLong(words.getOrDefault("archived", "")),
-                    words.getOrDefault("sha256", ""),
-                    words.getOrDefault("earlier", ""));
+                    Long.parseLong(word(text, "archived=")),
+                    word(text, "sha256="),
+                    word(text, "earlier="));
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             return null;
         }
+    }
+
+    /** Returns the rest of the last word that begins with a prefix. Empty if there is none. */
+    private static String word(String text, String prefix) {
+        String rest = "";
+        for (int at = text.indexOf(prefix); at >= 0; at = text.indexOf(prefix, at + 1)) {
+            if (at == 0 || text.charAt(at - 1) == ' ') {
+                int end = text.indexOf(' ', at);
+                rest = text.substring(at + prefix.length(), end < 0 ? text.length() : end);
+            }
+        }
+        return rest;
     }
 
     /** Returns this record with another location of the same contents. */

@@ -102,6 +102,9 @@ import picocli.CommandLine.Spec;
             "  scoutfs archive restore --store /mnt/cold --drill meta.img data.img -Q 0,127.0.0.1,42000"
         })
 final class RestoreCommand extends CommandWithHelp implements Callable<Integer> {
+    /** A restore writes each item once and reads hardly any, so larger caches would only fill up. */
+    private static final String SMALL_CACHES = "item_cache=32M,meta_cache=32M";
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
@@ -505,7 +508,10 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     private Mount mount(Host host) throws FsException {
         return UnfinishedDataDevice.mount(
-                host, devices.getFirst(), devices.getLast(), MountOptions.parse("quorum_slot_nr=0,exclusive"));
+                host,
+                devices.getFirst(),
+                devices.getLast(),
+                MountOptions.parse("quorum_slot_nr=0,exclusive," + SMALL_CACHES));
     }
 
     private static String line(RestorePlan.Listed file) {

@@ -79,7 +79,8 @@ public record ArchiveRecord(
 
     /** Returns the interim copy from an inode of the catalog, like {@link #interim(long, VolumeFile, ArchiveStore)}. */
     public static @Nullable ArchiveRecord interim(long ino, CatalogInode inode, ArchiveStore store) {
-        return later(parseIfOwn(attribute(inode, interimName(store)), ino, store), of(ino, inode, store));
+        ArchiveRecord interim = parseIfOwn(attribute(inode, interimName(store)), ino, store);
+        return interim == null ? null : later(interim, of(ino, inode, store));
     }
 
     /** Whether this is the name of a record, with or without the id of its store. */

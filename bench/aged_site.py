@@ -56,10 +56,16 @@ class Site:
         with self.output.open("ab") as output:
             return subprocess.Popen([SCOUTFS, *map(str, words)], stdin=stdin, stdout=stdout or output, stderr=output, env={**os.environ, **self.environment})
 
+    def note_peak(self, process: subprocess.Popen[bytes]) -> None:
+        # A process that has just ended has no such line.
+        for kib in Path(f"/proc/{process.pid}/status").read_text().partition("VmHWM:")[2].split()[:1]:
+            self.peak_kib = max(self.peak_kib, int(kib))
+
     def wait(self, process: subprocess.Popen[bytes], *accepted: int) -> None:
-        _, status, usage = os.wait4(process.pid, 0)
-        process.returncode = os.waitstatus_to_exitcode(status)
-        self.peak_kib = max(self.peak_kib, usage.ru_maxrss)
+        # The peak that wait4 reports is at least that of this process, which holds the bucket.
+        while process.poll() is None:
+            self.note_peak(process)
+            time.sleep(0.02)
         if process.returncode not in (0, *accepted):
             sys.exit(f"{process.args!r} has ended with {process.returncode}:\n{self.output.read_text(errors='replace')[-3000:]}")
 

@@ -49,7 +49,7 @@ def job(site: Site, name: str) -> Iterator[None]:
     requests, moved, began, busy, said = bucket.requests, bucket.bytes, time.monotonic(), processor_seconds(), site.output.stat().st_size
     yield
     if site.agent:
-        site.peak_kib = max(site.peak_kib, int(Path(f"/proc/{site.agent.pid}/status").read_text().partition("VmHWM:")[2].split()[0]))
+        site.note_peak(site.agent)
     cost = Cost(bucket.requests - requests, (bucket.bytes - moved) / 1e6, time.monotonic() - began, processor_seconds() - busy, site.peak_kib / 1024)
     bucket.round_trip = 0
     costs.setdefault(name, []).append(cost)

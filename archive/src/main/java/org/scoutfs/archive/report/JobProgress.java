@@ -70,6 +70,9 @@ public final class JobProgress {
 
     /** Reports a step that has no measure. */
     public void show(String report) {
+        if (report.equals(text) && clock.nanoTime() - shownNanos < SHOW_NANOS) {
+            return;
+        }
         text = report;
         shownNanos = clock.nanoTime();
         log.progress(report);

@@ -63,6 +63,9 @@ final class InheritedCopies {
     /** The bytes of the small copies that are read together. */
     private static final long SMALL_BYTES = 16 << 20;
 
+    /** The list of a group is saved each time that this much was copied, since a group of large files takes days. */
+    private static final long SAVE_BYTES = 16 << 20;
+
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
@@ -86,13 +89,20 @@ final class InheritedCopies {
     /** The copies of one group of inodes while they are being transferred. */
     private static final class Group implements AutoCloseable {
         final Map<String, ArchiveRecord> list;
+
+        final long number;
+
+        /** What was copied since the list was saved. */
+        long unsavedBytes;
+
         final Map<Long, FileFacts> files = new HashMap<>();
         final Map<String, ArchiveRecord> packed = new LinkedHashMap<>();
 
         @Nullable
         PackWriter pack;
 
-        Group(Map<String, ArchiveRecord> list) {
+        Group(long number, Map<String, ArchiveRecord> list) {
+            this.number = number;
             this.list = list;
         }
 
@@ -156,7 +166,7 @@ final class InheritedCopies {
     private void transferGroup(long number, Collection<Needed> copies, ListedCopies inHeir)
             throws FsException, IOException {
         Map<String, ArchiveRecord> before = inheritance.readableList(number);
-        try (Group group = new Group(new TreeMap<>(before))) {
+        try (Group group = new Group(number, new TreeMap<>(before))) {
             List<Long> inos = copies.stream()
                     .map(copy -> copy.record().object().ino())
                     .distinct()
@@ -204,6 +214,10 @@ final class InheritedCopies {
                 passedBytes += copies.get(i).record().size();
                 CopyTransfers.Outcome early = ahead.take(i);
                 applyOutcome(copies.get(i), early == null ? steps.step().run(copies.get(i)) : early, group);
+                if (group.unsavedBytes >= SAVE_BYTES) {
+                    inheritance.write(group.number, group.list);
+                    group.unsavedBytes = 0;
+                }
             }
         }
     }
@@ -257,6 +271,7 @@ final class InheritedCopies {
         group.list.put(key, record);
         copied++;
         bytes += record.size();
+        group.unsavedBytes += record.size();
     }
 
     private void handleUnreadable(Needed needed, IOException why) throws IOException {

@@ -46,6 +46,7 @@ import org.scoutfs.libc.ShownText;
 
 /** One run of {@code scoutfs archive store retire}. It resumes where an earlier run has stopped. Not thread-safe. */
 public final class Retirement {
+    private static final int PROGRESS_COPIES = 1000;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
@@ -337,7 +338,9 @@ public final class Retirement {
         NeedReader reader = new NeedReader(resolver, clock, need -> {
             if (need.resolved()) {
                 into.add(need);
-                progress.show("listed " + Counted.of(into.added(), "copy", "copies"));
+                if (into.added() % PROGRESS_COPIES == 0) {
+                    progress.show("listed " + Counted.of(into.added(), "copy", "copies"));
+                }
             } else if (need.required()
                     && context.stores().settings().isRetiredInto(need.record().store(), store.id())) {
                 unresolved[0]++;

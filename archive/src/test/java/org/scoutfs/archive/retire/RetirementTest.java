@@ -179,6 +179,25 @@ class RetirementTest {
     }
 
     @Test
+    void whatWasCopiedIsSavedBeforeAGroupOfLargeFilesIsComplete() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            v.setRules("[[rule]];stores = ['tape']");
+            f.start();
+            for (int i = 0; i < 5; i++) {
+                v.awaitCopies(v.create("/f" + i, 4 << 20), A);
+            }
+            v.stop();
+
+            long saves = f.count(
+                    B + " put retired/\\w+/places/.*",
+                    () -> assertThat(retire(A, B).copies()).isEqualTo(5));
+
+            assertThat(saves).as("%s", f.requests).isEqualTo(2);
+        });
+    }
+
+    @Test
     void aDamagedCopyKeepsTheStoreInUseAndTheNextRunCopiesOnlyThat() throws Exception {
         f.run(() -> {
             f.add(A, B);

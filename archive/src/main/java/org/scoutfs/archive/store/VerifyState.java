@@ -50,7 +50,9 @@ public record VerifyState(
         /** The last complete round of reading copies. */
         READ,
         /** The last run of the verification. Only its time and counts are used. */
-        RUN;
+        RUN,
+        /** The last search that found all copies that only earlier states need. Only its time is used. */
+        SEARCHED_EARLIER;
 
         private String word() {
             return name().toLowerCase(Locale.ROOT);

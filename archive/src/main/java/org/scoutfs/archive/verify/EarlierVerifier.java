@@ -76,6 +76,9 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     /** The inherited copies that were reported because no list has them. Many states may name one. */
     private final Set<ObjectName> unlisted = new HashSet<>();
 
+    /** A run may meet a lost copy twice: when it reads, and when it searches. */
+    private final Set<CopyLocation> reported = new HashSet<>();
+
     /** The copies that wait for their restore from cold storage. */
     private Inventory cold = new Inventory(EarlierBatches.ORDER);
     /** The copies that were not found at their location, and wait for the search through all packs. */
@@ -197,6 +200,27 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             }
         }
         return false;
+    }
+
+    /** Searches the listings of the store for the copies, and reads none. */
+    void searchMissing() throws FsException, IOException, InterruptedException {
+        try (Inventory all = new Inventory(Inventory.BY_VERSION)) {
+            list(all);
+            Inventory.Cursor copies = all.cursor();
+            List<Need> batch = new ArrayList<>();
+            for (Need need = copies.next(); need != null; need = copies.next()) {
+                if (batch.add(need) && batch.size() >= BATCH) {
+                    searchMissing(batch);
+                }
+            }
+            searchMissing(batch);
+        }
+        finish();
+    }
+
+    private void searchMissing(List<Need> batch) throws IOException {
+        handleFailures(search.findInListings(batch, Need::location).lost());
+        batch.clear();
     }
 
     void verifyAll() throws FsException, IOException, InterruptedException {
@@ -342,6 +366,9 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     }
 
     private void report(Lost<Need> damaged, String end) throws IOException {
+        if (reported.size() < MAX_UNLISTED && !reported.add(damaged.copy().location())) {
+            return;
+        }
         count(new Counts(0, 0, 0, 1, 0));
         log.problem(describe(damaged) + end);
     }

@@ -38,7 +38,8 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * objects, in the order of inode numbers. Then it reads copies until its budget is spent, in rounds through the index
  * of contents. Both positions are saved in the store after each step, or in a bucket as often as its
  * {@link RewriteLimit} allows, so a run may be killed at any time. After the files, the reading covers the copies that
- * only earlier states need. Two simultaneous runs only duplicate work. Not thread-safe.
+ * only earlier states need. Once a week, a run also searches for those. Two simultaneous runs only duplicate work. Not
+ * thread-safe.
  */
 public final class ScheduledVerification {
     private static final int STEP_FILES = 4096;
@@ -51,6 +52,9 @@ public final class ScheduledVerification {
     private static final long SHARED_STEP_BYTES = 4L << 30;
 
     private static final long DAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+    /** That search reads the whole catalog, so only each seventh daily run makes it. */
+    private static final long EARLIER_SEARCH_SECONDS = 6 * DAY_SECONDS + DAY_SECONDS / 2;
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -141,6 +145,9 @@ public final class ScheduledVerification {
         searchMissing();
         boolean complete = isDue() && read();
         verifier.finish();
+        if (!complete) {
+            searchEarlierIfDue();
+        }
         state = state.activeAt(clock.wallTime().seconds());
         save();
         verifier.verifyCatalog(complete);
@@ -205,6 +212,21 @@ public final class ScheduledVerification {
         }
         state = state.with(Part.SEARCH, null).with(Part.SEARCHED, round);
         saveIfAllowed();
+    }
+
+    /** Searches for the copies that only earlier states need. If some are missing, the next run searches again. */
+    private void searchEarlierIfDue() throws FsException, IOException, InterruptedException {
+        VerifyRound last = state.round(Part.SEARCHED_EARLIER);
+        if (last != null && Math.abs(beganSeconds - last.beganSeconds()) < EARLIER_SEARCH_SECONDS) {
+            return;
+        }
+        EarlierVerifier earlier = verifier.earlier();
+        Counts before = earlier.counts();
+        earlier.searchMissing();
+        VerifyRound searched = Objects.requireNonNull(state.round(Part.SEARCHED));
+        Counts missing = new Counts(0, 0, 0, earlier.counts().minus(before).damaged(), 0);
+        state = state.with(Part.SEARCHED, searched.advance(searched.next(), missing))
+                .with(Part.SEARCHED_EARLIER, earlier.counts().damaged() == 0 ? new VerifyRound(beganSeconds, 0) : null);
     }
 
     /** Returns what the search has found, with the bytes that reading these copies would take of the budget. */

@@ -1,5 +1,7 @@
 package org.scoutfs.archive.verify;
 
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
@@ -245,6 +247,31 @@ class EarlierCopiesTest {
                             .copies())
                     .isEqualTo(5);
             assertThat(run(budget, false)).as("the next round").endsWith("sound 1, damaged 0; the next run goes on");
+        });
+    }
+
+    @Test
+    void aMissingOneIsFoundWithinAWeekAndReportedUntilItIsBack() throws Exception {
+        f.cluster.run(() -> {
+            List<Long> inos = saved(SMALL, SMALL, SMALL, SMALL, SMALL, SMALL, SMALL, LARGE);
+            Path object =
+                    TestStores.path(f.packed, f.record(inos.getLast(), f.packed).location());
+            f.remove(inos.getLast());
+            f.volume.sync();
+            assertThat(run(1, false)).startsWith("true");
+            Path away = Files.move(object, object.resolveSibling("away"));
+            assertThat(run(1, false)).as("within the week").startsWith("true");
+
+            VerifyState state = Objects.requireNonNull(ScheduledVerification.saved(f.packed));
+            long weekAgo = state.activeSeconds() - TimeUnit.DAYS.toSeconds(7);
+            state.with(VerifyState.Part.SEARCHED_EARLIER, new VerifyRound(weekAgo, 0))
+                    .write(f.packed.storage());
+
+            for (int day = 0; day < 2; day++) {
+                assertThat(run(1, false)).startsWith("false").endsWith("sound 0, damaged 1; the next run goes on");
+            }
+            Files.move(away, object);
+            assertThat(run(1, false)).startsWith("true").endsWith("the next run goes on");
         });
     }
 

@@ -148,6 +148,8 @@ public final class Restoration implements AutoCloseable {
     public void beginResumable(long ofCalls) throws FsException {
         fingerprint = ofCalls;
         create(UNFINISHED, unfinished(0), locks.at(VolumeLayout.ROOT_INO));
+        // Otherwise a restore that is killed before its first commit could not tell its own volume from another.
+        finish();
     }
 
     public boolean isUnfinished() throws FsException {

@@ -92,7 +92,8 @@ final class Signatures {
             throw new FsException(
                     Errno.EINVAL,
                     device.name() + ": belongs to a volume whose restore has not finished; use --force to overwrite it",
-                    new Advice("first make sure that 'scoutfs archive restore' no longer runs on another host"));
+                    new Advice("first make sure that 'scoutfs archive restore' no longer runs on another host; with"
+                            + " --force, that command goes on where it has stopped"));
         }
     }
 

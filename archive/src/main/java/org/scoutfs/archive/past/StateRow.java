@@ -68,7 +68,8 @@ final class StateRow {
         int failing = first;
         int holding = last;
         while (holding - failing > 1) {
-            int middle = (failing + holding) >>> 1;
+            // Searches in similar ranges share the roundest index between the two, and so open fewer states.
+            int middle = (holding - 1) & -Integer.highestOneBit(failing ^ (holding - 1));
             if (test.holds(middle)) {
                 holding = middle;
             } else {

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.stage;
 
+import java.util.HashMap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,7 +38,7 @@ public final class BulkStage implements AutoCloseable {
 
     private static final int FACTS = 1024;
     private static final RecallQueue.Capacity CAPACITY = new RecallQueue.Capacity(0, 32);
-    private static final int MAX_ROUNDS = 5;
+    private static final int MAX_ATTEMPTS = 5;
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Volume volume;
@@ -162,9 +163,11 @@ public final class BulkStage implements AutoCloseable {
     private void stageBatch() throws FsException, IOException, InterruptedException {
         List<Named> unconfirmed = List.copyOf(batch);
         batch.clear();
-        for (int round = 0; round < MAX_ROUNDS; round++) {
+        Map<Long, Integer> attempts = new HashMap<>();
+        // Files that were online at first may be released one after the other, so each file has its own count.
+        while (!attempts.containsValue(MAX_ATTEMPTS)) {
             long staged = log.get(AgentCount.FILES_STAGED);
-            unconfirmed = stageOnce(unconfirmed);
+            unconfirmed = stageOnce(unconfirmed, attempts);
             if (log.get(AgentCount.FILES_STAGED) == staged) {
                 return;
             }
@@ -176,10 +179,12 @@ public final class BulkStage implements AutoCloseable {
     }
 
     /** Tries once to stage the files, and returns those that are online now. */
-    private List<Named> stageOnce(List<Named> files) throws FsException, IOException, InterruptedException {
+    private List<Named> stageOnce(List<Named> files, Map<Long, Integer> attempts)
+            throws FsException, IOException, InterruptedException {
         Map<Long, Named> named = new LinkedHashMap<>();
         files.forEach(file -> named.putIfAbsent(file.ino, file));
         List<OfflineFile> offline = offline(List.copyOf(named.keySet()));
+        offline.forEach(file -> attempts.merge(file.ino(), 1, Integer::sum));
         Map<Long, RecallResult> results = new ConcurrentHashMap<>();
         queue.request(offline, 0, (ino, _, result) -> results.put(ino, result));
         while (results.size() < offline.size()) {

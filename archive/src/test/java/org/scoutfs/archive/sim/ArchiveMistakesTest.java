@@ -79,7 +79,7 @@ class ArchiveMistakesTest {
                         Feature.RESTORES,
                         Feature.TWO_STORES),
                 leftOut(
-                        7,
+                        3,
                         "verify does not read the catalog",
                         "verify/Verifier.verifyAll",
                         "verifyCatalog",
@@ -122,14 +122,14 @@ class ArchiveMistakesTest {
                         "after prune|larger",
                         Feature.PRUNE),
                 leftOut(
-                        66,
+                        157,
                         "a pinned file is released",
                         "release/Holds.held",
                         "pinnedUntil",
                         "it is pinned",
                         Feature.WISHES),
                 leftOut(
-                        20,
+                        2,
                         "a file that a rule leaves out gets no mark",
                         "copy/CopyPlanner.markExcluded",
                         "change",
@@ -143,7 +143,7 @@ class ArchiveMistakesTest {
                         "no free data blocks",
                         Feature.FULL_DISK),
                 leftOut(
-                        17,
+                        2,
                         "stage requests are not served",
                         "stage/RequestedRecalls.readWindow",
                         "request",
@@ -194,6 +194,6 @@ class ArchiveMistakesTest {
                         "archive/sim/FormerDefects"),
                 new Mistake("there is no gate", "archive/gate/Gate.examine", "passes", Edit.TRUE));
         SeedRange.requireFinding(
-                mistakes, dir, "has lost the inherited", 36, Set.of(Feature.RETIRED_STORE, Feature.WRONG_CONTROL));
+                mistakes, dir, "has lost the inherited", 251, Set.of(Feature.RETIRED_STORE, Feature.WRONG_CONTROL));
     }
 }

@@ -118,8 +118,9 @@ def daily_jobs(site: Site) -> None:
         site.run("archive", "ls", "--store", site.place("a"), *ENDPOINT, "/" + quiet)
     with job(site, "restore --path of one file"):
         site.run("archive", "restore", "--store", site.place("a"), *ENDPOINT, "--only", "--path", "/" + quiet, "--into", site.top)
-    with job(site, "daily verify"):
-        site.archive("verify", "--budget=4K", "--store", site.place("a"), *ENDPOINT)
+    for name in ("daily verify, with the weekly search", "daily verify"):
+        with job(site, name):
+            site.archive("verify", "--budget=4K", "--store", site.place("a"), *ENDPOINT)
     with job(site, "prune"):
         prune(site)
     with job(site, "prune, nothing to remove"):

@@ -51,6 +51,7 @@ final class CatalogVerifier {
         log.progress("verifying the catalog");
         Catalog catalog = new Catalog(store.storage(), clock);
         countMissing(catalog);
+        boolean lacksLatest = lost > 0 && catalog.expected().lacksLatest();
         List<CatalogState> states = catalog.allStates();
         List<CatalogState> damaged =
                 damaged(catalog, readsAll || states.isEmpty() ? states : List.of(states.getLast()));
@@ -60,7 +61,7 @@ final class CatalogVerifier {
                 damaged.stream()
                         .filter(state -> !state.equals(states.getLast()))
                         .count());
-        latestIsLost = catalog.expected().lacksLatest() || (!states.isEmpty() && damaged.contains(states.getLast()));
+        latestIsLost = lacksLatest || (!states.isEmpty() && damaged.contains(states.getLast()));
         for (Inheritance inherited : Inheritance.in(store)) {
             Catalog past = new Catalog(inherited.storage(), clock);
             countMissing(past);

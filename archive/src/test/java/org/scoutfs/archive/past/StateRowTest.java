@@ -1,9 +1,11 @@
 package org.scoutfs.archive.past;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.HashSet;
+
 class StateRowTest {
     @Test
     void aSearchFindsTheFirstStateWhereItsTestHolds() throws Exception {

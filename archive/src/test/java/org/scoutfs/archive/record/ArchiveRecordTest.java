@@ -1,17 +1,18 @@
 package org.scoutfs.archive.record;
 
-import org.scoutfs.format.Timespec;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import org.scoutfs.catalog.CatalogInode;
-import org.scoutfs.libc.NameText;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.scoutfs.format.InodeItem;
-import org.scoutfs.archive.store.ArchiveStore;
+
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.format.InodeItem;
+import org.scoutfs.format.Timespec;
+import org.scoutfs.libc.NameText;
 
 class ArchiveRecordTest {
     private static final String OBJECT = "7.3." + "ab".repeat(32);

@@ -56,9 +56,9 @@ final class CatalogWork implements AutoCloseable {
     private @Nullable CommittedChanges changes;
     private volatile @Nullable CatalogKeeper keeper;
 
-    /** The {@link StoreWork#term} in which {@code keeper} was opened. */
     private @Nullable RemovalIndexer removals;
 
+    /** The {@link StoreWork#term} in which {@code keeper} was opened. */
     private long term;
     /** Whether the volume has its {@link CatalogMark}, which it gets with the first state. */
     private boolean marked;

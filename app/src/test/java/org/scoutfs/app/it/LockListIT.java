@@ -107,9 +107,9 @@ class LockListIT {
                             InProcess.run("locks", "--json", a.toString()).out()))
                     .hasSize(2)
                     .allSatisfy(mount -> assertThat(mount).containsEntry("answer", "listed"));
-            assertThat(InProcess.run("top", "--once", b.toString()).out())
+            assertThat(Programs.observe("top", "--once", b.toString()))
                     .containsPattern("(?m)^file_lock .* setlkw .* " + waiter.pid() + " +flock");
-            assertThat(InProcess.run("status").out()).contains("file locks hold on all hosts");
+            assertThat(Programs.observe("status")).contains("file locks hold on all hosts");
             assertThat(problems(b)).isEmpty();
             assertThat(InProcess.run("umount", b.toString()).err()).contains("is in use");
 
@@ -134,7 +134,7 @@ class LockListIT {
                             .asString()
                             .contains("another mount has local locks"));
             assertThat(problems(local)).isEmpty();
-            assertThat(InProcess.run("status").out()).contains(local + ": file locks hold on this host only\n");
+            assertThat(Programs.observe("status")).contains(local + ": file locks hold on this host only\n");
 
             long pid = programs.hold(ROOT, local.resolve("name-of-a-user")).pid();
             String noticed = "(process " + pid + ") on this host only";

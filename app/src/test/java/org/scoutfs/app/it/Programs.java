@@ -65,6 +65,14 @@ final class Programs {
         return succeed(60, CommandJvm.command(words));
     }
 
+    /**
+     * Returns the output of a command that looks at every mount of this host, such as {@code status}. It needs a
+     * process of its own: an unmount by another test waits for such a process, but not for the JVM of a test.
+     */
+    static String observe(String... words) throws IOException, InterruptedException {
+        return run(60, CommandJvm.command(words)).output();
+    }
+
     /** A shell script; it must succeed. */
     static String shell(long timeoutSeconds, String script) throws IOException, InterruptedException {
         return succeed(timeoutSeconds, List.of("sh", "-ec", script));

@@ -107,12 +107,12 @@ class SecureIT {
             volume.mountLasting("");
             assertThat(volume.log()).content().contains("all users may read");
             Files.writeString(volume.mountPoint().resolve("file"), "kept");
-            assertThat(InProcess.run("status").out().lines())
+            assertThat(Programs.observe("status").lines())
                     .anyMatch(line -> line.contains(place) && line.endsWith(", secure"));
             scoutfs("archive", "init", "-p", place, "--store", store);
             scoutfs("archive", "run", "-p", place, "--store", store, "--once");
             Path support = dir.resolve("support.tar.gz");
-            scoutfs("support", "-o", support.toString());
+            Programs.scoutfs("support", "-o", support.toString());
 
             Path printed = Files.writeString(dir.resolve("printed"), Programs.scoutfs("print", meta));
             assertThat(printed).content().contains("  secure: yes\n");

@@ -235,7 +235,7 @@ class StoreLifeIT {
             for (String output : List.of(status(), succeed("status", "--summary"), succeed("status", "--lines"))) {
                 assertThat(output).contains(HostName.now() + " cannot use the store fully: this host sees a copy");
             }
-            assertThat(InProcess.run("metrics").out()).contains("fault=\"replica\"} 1");
+            assertThat(Programs.observe("metrics")).contains("fault=\"replica\"} 1");
         } finally {
             Programs.shell(SECONDS, "cd '%s'; rm -r second; mv real second".formatted(dir));
         }
@@ -308,8 +308,7 @@ class StoreLifeIT {
         }
         assertThat(succeed("store accept-fewer")).contains("2 active stores, and that is accepted");
         assertThat(status()).doesNotContain("fewer copies").containsPattern("doomed +lost");
-        assertThat(InProcess.run("status", "--store", dir.resolve("new").toString())
-                        .out())
+        assertThat(Programs.observe("status", "--store", dir.resolve("new").toString()))
                 .contains("not known yet whether it had the only copy");
         startAgent(agent);
         awaitStranded("only-doomed");
@@ -443,8 +442,8 @@ class StoreLifeIT {
         Programs.succeed(SECONDS, command);
     }
 
-    private static String status() {
-        return InProcess.run("status").out();
+    private static String status() throws IOException, InterruptedException {
+        return Programs.observe("status");
     }
 
     private static Map<String, Object> state(String name) throws IOException {

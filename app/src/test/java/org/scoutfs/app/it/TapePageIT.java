@@ -3,6 +3,7 @@ package org.scoutfs.app.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -87,8 +88,8 @@ class TapePageIT {
         }
     }
 
-    private String status() {
-        return InProcess.run("status", "--store", dir + "/new").out();
+    private String status() throws IOException, InterruptedException {
+        return Programs.observe("status", "--store", dir + "/new");
     }
 
     private String here(String text, TestVolume volume) {

@@ -49,6 +49,12 @@ public final class CatalogPruner {
     /** The numbers of the states that are to be kept, and are not there. */
     private BitSet missing = new BitSet();
 
+    /** Receives the number of states that were examined for thinning, and of all that are due. */
+    @FunctionalInterface
+    public interface Progress {
+        void at(long done, long all);
+    }
+
     /** A state that is to be kept cannot be read, so it is unknown which copies and segments it needs. */
     public static final class DamagedStateException extends Exception {
         private static final long serialVersionUID = 1L;
@@ -93,7 +99,7 @@ public final class CatalogPruner {
      * latest state always stays. If a state of that time is {@linkplain #missing missing}, nothing is removed.
      */
     public void removeStates(long keepSeconds) throws IOException {
-        removeStates(keepSeconds, null);
+        removeStates(keepSeconds, null, (_, _) -> {});
     }
 
     /**
@@ -102,7 +108,8 @@ public final class CatalogPruner {
      * @param damaged if not null, these states are removed too, except the latest, and the missing ones are no longer
      *     expected
      */
-    public void removeStates(long keepSeconds, @Nullable List<CatalogState> damaged) throws IOException {
+    public void removeStates(long keepSeconds, @Nullable List<CatalogState> damaged, Progress progress)
+            throws IOException {
 
         // The listing comes first, so that no state can vanish unnoticed between the two.
         List<Retention.Stored> all = list();
@@ -126,14 +133,22 @@ public final class CatalogPruner {
         due.retainAll(staying);
         thinning = new Thinning(new TreeSet<>(staying), due, begins);
 
+        ThinningQueue queue = new ThinningQueue(storage.requestLink(), segments, states);
+        long[] done = {0};
         ended.find(thinning.all, due, begins, (state, inodes) -> {
+            progress.at(++done[0], due.size());
             if (inodes == null) {
                 staying.remove(state);
-            }
-            if (inodes == null || thin(state, inodes)) {
                 unneeded.add(state);
+            } else if (dryRun) {
+                wouldThin.add(state);
+            } else {
+                queue.add(state, inodes);
             }
         });
+        queue.flush();
+        thinningFailure = queue.failure();
+        unneeded.addAll(dryRun ? wouldThin : queue.written());
         previous = previous(all, history == null ? 0 : history.firstState());
         if (!dryRun) {
             BitSet numbers = ExpectedStates.numbers(staying);
@@ -169,20 +184,6 @@ public final class CatalogPruner {
     /** Returns why {@link #removeStates} has kept states whole that it would have thinned out; null if it has not. */
     public @Nullable IOException thinningFailure() {
         return thinningFailure;
-    }
-
-    /** Returns false if the state has to stay whole, because its ended names cannot be written, as in a full store. */
-    private boolean thin(CatalogState state, RecordSorter inodes) throws FsException {
-        if (dryRun) {
-            return wouldThin.add(state);
-        }
-        try {
-            ended.write(state, inodes);
-            return true;
-        } catch (IOException e) {
-            thinningFailure = e;
-            return false;
-        }
     }
 
     private List<Retention.Stored> list() throws IOException {

@@ -3,7 +3,6 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
@@ -71,13 +70,6 @@ final class EndedNames {
     static void forEachInode(CatalogState state, RecordCursor inodes, Catalog.StateInodeVisitor visitor)
             throws FsException, IOException {
         RecordCursor.forEach(inodes, record -> visitor.inode(state, record.ino(), CatalogInode.decode(record.value())));
-    }
-
-    /** Writes the thinned form of a state, and reads it back. The caller removes the whole one. */
-    void write(CatalogState state, RecordSorter inodes) throws FsException, IOException {
-        Segment segment = segments.write(visitor -> RecordCursor.forEach(inodes.sorted(), visitor), inodes.unpacked());
-        states.writeThinned(state, Objects.requireNonNull(segment));
-        forEachInode(state.asThinned(), states.segments(state.asThinned()), (_, _, _) -> {});
     }
 
     /**

@@ -65,7 +65,7 @@ final class StoredStates {
 
     /** Reads the segments of many states, several at once. The newest segment of each is opened ahead, too. */
     OrderedRequests<CatalogState, List<Segment>> segmentsAhead(List<CatalogState> some, SegmentReaders readers) {
-        return new OrderedRequests<>(storage.readLink(), some, state -> {
+        return new OrderedRequests<>(storage.requestLink(), some, state -> {
             List<Segment> own = segments(state);
             own.stream().limit(1).forEach(readers::openAhead);
             return own;
@@ -90,7 +90,7 @@ final class StoredStates {
     Set<Segment> segmentsOf(List<CatalogState> by) throws IOException {
         Set<Segment> named = new LinkedHashSet<>();
         try (OrderedRequests<CatalogState, List<Segment>> read =
-                new OrderedRequests<>(storage.readLink(), by, this::segments)) {
+                new OrderedRequests<>(storage.requestLink(), by, this::segments)) {
             for (int i = 0; i < by.size(); i++) {
                 named.addAll(read.get(i));
             }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -27,6 +28,7 @@ import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnreadableObjectException;
+import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -37,6 +39,9 @@ import org.scoutfs.host.HostClock;
  * version in it, unless a reader would find a sound copy without that object. Not thread-safe.
  */
 public final class Gate implements AutoCloseable {
+    /** Packs are examined together while their sizes add up to no more than this, which bounds the memory. */
+    private static final long TOGETHER_BYTES = 4 << 20;
+
     private final Volume volume;
     private final ArchiveStore store;
     private final Witness witness;
@@ -52,6 +57,13 @@ public final class Gate implements AutoCloseable {
         /** Without a record, only a list of moves can lead from the copy to its replacement. */
         CopyLocation start() {
             return Objects.requireNonNullElse(want.location(), held);
+        }
+    }
+
+    /** An object that is to be deleted, with the claims to its copies. */
+    private record Claimed(ObjectStorage.Info object, List<Claim> claims) {
+        List<CopyLocation> starts() {
+            return claims.stream().map(Claim::start).distinct().toList();
         }
     }
 
@@ -74,11 +86,23 @@ public final class Gate implements AutoCloseable {
     public Set<String> examine(List<ObjectStorage.Info> objects, Set<String> givenUp) throws FsException, IOException {
         passed.clear();
         Set<String> doomed = objects.stream().map(ObjectStorage.Info::name).collect(Collectors.toSet());
+        List<ObjectStorage.Info> together = new ArrayList<>();
+        long bytes = 0;
         for (ObjectStorage.Info object : objects) {
-            if (!ArchiveStore.holdsCopies(object.name()) || passes(object, doomed, givenUp.contains(object.name()))) {
+            if (!ArchiveStore.holdsCopies(object.name())) {
                 passed.add(object.name());
+                continue;
             }
+            witness.requireStates();
+            if (bytes + object.bytes() > TOGETHER_BYTES) {
+                passReplaced(passUnclaimed(together, givenUp), doomed);
+                together.clear();
+                bytes = 0;
+            }
+            together.add(object);
+            bytes += object.bytes();
         }
+        passReplaced(passUnclaimed(together, givenUp), doomed);
         return Set.copyOf(passed);
     }
 
@@ -99,27 +123,31 @@ public final class Gate implements AutoCloseable {
         }
     }
 
-    private boolean passes(ObjectStorage.Info object, Set<String> doomed, boolean givenUp)
+    /** Lets the objects pass in which nothing is wanted, and returns the others that can be read. */
+    private List<Claimed> passUnclaimed(List<ObjectStorage.Info> objects, Set<String> givenUp)
             throws FsException, IOException {
-        witness.requireStates();
-        try {
-            return isDispensable(object, doomed, givenUp);
-        } catch (IOException e) {
-            store.checkPresent();
-            alerts.accept(store.location() + "/" + object.name()
-                    + " stays, since it or its replacement cannot be read: " + Reason.of(e));
-            return false;
+        List<Claimed> claimed = new ArrayList<>();
+        try (OrderedRequests<ObjectStorage.Info, Optional<List<CopyLocation>>> indexes =
+                new OrderedRequests<>(store.storage().requestLink(), objects, this::copiesIn)) {
+            for (int i = 0; i < objects.size(); i++) {
+                ObjectStorage.Info object = objects.get(i);
+                try {
+                    List<CopyLocation> copies = indexes.get(i).orElse(null);
+                    List<Claim> claims = copies == null ? List.of() : claims(copies, givenUp.contains(object.name()));
+                    if (!claims.isEmpty()) {
+                        claimed.add(new Claimed(object, claims));
+                    } else if (copies != null || !witness.isNamed(object.name())) {
+                        passed.add(object.name());
+                    }
+                } catch (IOException e) {
+                    reportUnreadable(object, e);
+                }
+            }
         }
+        return claimed;
     }
 
-    private boolean isDispensable(ObjectStorage.Info object, Set<String> doomed, boolean givenUp)
-            throws FsException, IOException {
-        List<CopyLocation> copies;
-        try {
-            copies = copiesIn(object);
-        } catch (ColdObjectException | DamagedObjectException e) {
-            return !witness.isNamed(object.name());
-        }
+    private List<Claim> claims(List<CopyLocation> copies, boolean givenUp) throws FsException, IOException {
         Map<Version, List<Want>> wants = witness.ask(
                 volume, copies.stream().map(copy -> Version.of(copy.name())).toList());
         List<Claim> claims = new ArrayList<>();
@@ -128,8 +156,34 @@ public final class Gate implements AutoCloseable {
                     .filter(want -> !givenUp || want.who() != Who.STATE)
                     .forEach(want -> claims.add(new Claim(copy, want)));
         }
-        Set<CopyLocation> replaced = soundWithout(
-                doomed, claims.stream().map(Claim::start).distinct().toList());
+        return claims;
+    }
+
+    /** Lets the objects pass whose wanted copies a reader would find elsewhere. */
+    private void passReplaced(List<Claimed> objects, Set<String> doomed) throws IOException {
+        try (OrderedRequests<Claimed, Set<CopyLocation>> replaced = new OrderedRequests<>(
+                store.storage().requestLink(), objects, one -> soundWithout(doomed, one.starts()))) {
+            for (int i = 0; i < objects.size(); i++) {
+                Claimed one = objects.get(i);
+                try {
+                    if (isDispensable(one.object, one.claims, replaced.get(i))) {
+                        passed.add(one.object.name());
+                    }
+                } catch (IOException e) {
+                    reportUnreadable(one.object, e);
+                }
+            }
+        }
+    }
+
+    private void reportUnreadable(ObjectStorage.Info object, IOException failure) throws IOException {
+        store.checkPresent();
+        alerts.accept(store.location() + "/" + object.name() + " stays, since it or its replacement cannot be read: "
+                + Reason.of(failure));
+    }
+
+    private boolean isDispensable(ObjectStorage.Info object, List<Claim> claims, Set<CopyLocation> replaced)
+            throws IOException {
         for (Claim claim : claims) {
             if (!replaced.contains(claim.start()) && !hasOtherContents(object, claim)) {
                 // A file may have lost its name since prune has read it, which is no disagreement.
@@ -144,18 +198,25 @@ public final class Gate implements AutoCloseable {
         return true;
     }
 
-    /** Returns what an object says that it holds. The name of an object outside a pack gives no digest. */
-    private List<CopyLocation> copiesIn(ObjectStorage.Info object) throws IOException {
+    /**
+     * Returns what an object says that it holds; nothing if it is a pack whose index is cold or damaged. The name of an
+     * object outside a pack gives no digest.
+     */
+    private Optional<List<CopyLocation>> copiesIn(ObjectStorage.Info object) throws IOException {
         LargeName own = LargeName.parse(object.name());
         if (own != null) {
-            return List.of(new CopyLocation(
+            return Optional.of(List.of(new CopyLocation(
                     new ObjectName(own.ino(), own.version(), ""),
-                    new CopyLocation.Part(object.name(), 0, object.bytes())));
+                    new CopyLocation.Part(object.name(), 0, object.bytes()))));
         }
         try {
-            return PackIndex.readFromPack(store.storage(), object);
+            return Optional.of(PackIndex.readFromPack(store.storage(), object));
         } catch (IOException e) {
-            return PackIndex.read(store.storage(), object);
+            try {
+                return Optional.of(PackIndex.read(store.storage(), object));
+            } catch (ColdObjectException | DamagedObjectException _) {
+                return Optional.empty();
+            }
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.Listing;
-import org.scoutfs.archive.inventory.Resolver;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CombinedMoves;
@@ -110,14 +109,18 @@ final class Orphans {
      * Removes the lists of where a pack's copies have moved, if they no longer lead to any pack. A list that a state
      * needs stays anyway, because its pack may be put back from a backup.
      */
-    void removeMoveLists(Inventory states, Resolver resolver) throws FsException, IOException {
-        resolver.clearCaches();
-        Inventory.Cursor named = states.cursor();
+    void removeMoveLists(Survey survey) throws FsException, IOException {
+        survey.resolver().clearCaches();
+        Inventory.Cursor named = survey.inventory().cursor();
+        CombinedMoves moves = new CombinedMoves(store);
         Set<String> folders = new TreeSet<>();
         forEach(MovedObjects.PREFIX, list -> {
             String pack = list.name().substring(MovedObjects.PREFIX.length());
             folders.add(CombinedMoves.folderOf(pack));
-            if (!named.needsObject(pack) && !resolver.leadsToPack(pack)) {
+            // The store is asked only about a list that seems to lead nowhere.
+            if (!named.needsObject(pack)
+                    && !survey.hasAny(moves.targets(pack))
+                    && !survey.resolver().leadsToPack(pack)) {
                 deletions.addUncounted(list);
             }
         });

@@ -21,6 +21,8 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.transfer.OrderedRequests;
+import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
@@ -61,6 +63,9 @@ final class PackShrinker {
         ON,
         OFF
     }
+
+    /** The new locations of the copies in a pack, by their old offsets. */
+    private record MoveList(String pack, SortedMap<Long, CopyLocation.Part> locations) {}
 
     /**
      * A pack that holds at least one needed object.
@@ -239,18 +244,25 @@ final class PackShrinker {
             report.line("raised" + describeVersionRaise());
         }
         Iterator<CopyLocation> to = locations.iterator();
-        Map<String, SortedMap<Long, CopyLocation.Part>> lists = new HashMap<>();
+        List<MoveList> lists = new ArrayList<>();
         for (Pack pack : copied) {
             SortedMap<Long, CopyLocation.Part> moved = new TreeMap<>();
             pack.needed.forEach(from -> moved.put(part(from).offset(), part(to.next())));
-            store.moved().write(pack.info.name(), moved);
-            lists.put(pack.info.name(), moved);
+            lists.add(new MoveList(pack.info.name(), moved));
         }
+        StoreLink link = store.storage().requestLink();
+        List<MoveList> written = OrderedRequests.all(link, lists, list -> {
+            store.moved().write(list.pack, list.locations);
+            return list;
+        });
         try {
+            Iterator<Boolean> confirmed = OrderedRequests.all(
+                            link, written, list -> store.moved().confirm(list.pack, list.locations))
+                    .iterator();
             List<Pack> listed = new ArrayList<>();
             for (Pack pack : copied) {
                 String name = pack.info.name();
-                if (store.moved().confirm(name, Objects.requireNonNull(lists.get(name)))) {
+                if (confirmed.next()) {
                     listed.add(pack);
                 } else {
                     report.problem(
@@ -268,9 +280,12 @@ final class PackShrinker {
 
     /** Writes the needed objects of packs into a new pack. Skips the packs that cannot be read. */
     private void write(List<Pack> packs, List<Pack> copied, List<CopyLocation> locations) throws IOException {
-        try (PackWriter writer = store.newFullerPack(now)) {
-            for (Pack pack : packs) {
-                List<PackWriter.Encoded> copies = read(pack);
+        try (PackWriter writer = store.newFullerPack(now);
+                OrderedRequests<Pack, List<PackWriter.Encoded>> reads = new OrderedRequests<>(
+                        store.storage().requestLink(), packs, pack -> readOrReplacements(pack.needed))) {
+            for (int i = 0; i < packs.size(); i++) {
+                Pack pack = packs.get(i);
+                List<PackWriter.Encoded> copies = take(reads, i, pack);
                 for (PackWriter.Encoded copy : copies) {
                     locations.add(writer.add(copy));
                 }
@@ -285,9 +300,10 @@ final class PackShrinker {
     }
 
     /** Returns the needed objects of a pack; an empty list if any of them cannot be read. */
-    private List<PackWriter.Encoded> read(Pack pack) throws IOException {
+    private List<PackWriter.Encoded> take(OrderedRequests<Pack, List<PackWriter.Encoded>> reads, int index, Pack pack)
+            throws IOException {
         try {
-            return readOrReplacements(pack.needed);
+            return reads.get(index);
         } catch (ColdObjectException e) {
             // A cold pack is skipped without an error. It gets this far if its class also has objects that can be read.
             return List.of();

@@ -195,7 +195,10 @@ public final class Prune {
             return record != null && record.covers(inode.item());
         });
         try {
-            states.removeStates(options.keepStatesSeconds(), options.discardsLost() ? report.discarded(catalog) : null);
+            states.removeStates(
+                    options.keepStatesSeconds(),
+                    options.discardsLost() ? report.discarded(catalog) : null,
+                    report::thinned);
             if (lock.isTaken()) {
                 lock.check();
             }
@@ -315,7 +318,7 @@ public final class Prune {
             orphans.removeTemporaries(Math.min(cutOff, now - Leftovers.OTHERS_SECONDS));
             if (lock.isTaken()) {
                 orphans.removeTables(survey, now - 1);
-                orphans.removeMoveLists(survey.inventory(), survey.resolver());
+                orphans.removeMoveLists(survey);
                 orphans.removeGivenUpNotes(survey.inventory(), now);
                 gate.finish();
                 store.damage().set(DamageNotes.LOST_STATES, "");

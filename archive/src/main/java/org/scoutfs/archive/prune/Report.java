@@ -53,12 +53,16 @@ public final class Report {
 
     public void kept(long count) {
         kept += count;
-        progress.at("step 2 of 2, copies checked", kept + objects, 0);
+        progress.at("step 3 of 3, copies checked", kept + objects, 0);
+    }
+
+    void thinned(long done, long all) {
+        progress.at("step 1 of 3, states thinned", done, all);
     }
 
     /** Counts an inode of the catalog. */
     void read() {
-        progress.at("step 1 of 2, inodes read", ++inodes, 0);
+        progress.at("step 2 of 3, inodes read", ++inodes, 0);
     }
 
     /** Resets the count of kept copies, because all objects are about to be checked again. */

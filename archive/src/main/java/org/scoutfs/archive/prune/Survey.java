@@ -1,6 +1,7 @@
 package org.scoutfs.archive.prune;
 
 import java.io.IOException;
+import java.util.List;
 import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.Listing;
@@ -31,6 +32,17 @@ record Survey(Resolver resolver, Inventory inventory, Listing contents, Listing 
         }
         lists.add(storage, MovedObjects.PREFIX);
         resolver.locate(inventory, contents, lists);
+    }
+
+    /** Returns whether any of some objects was listed, and this prune has not deleted it. */
+    boolean hasAny(List<String> objects) throws IOException {
+        for (String object : objects) {
+            if (contents.find(object) != null
+                    && deleted.startingWith(object + " ").isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

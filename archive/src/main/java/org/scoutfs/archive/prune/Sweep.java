@@ -19,6 +19,7 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -28,6 +29,9 @@ public final class Sweep implements AutoCloseable {
     private static final Pattern PACK =
             Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
     private static final String PROBE = LargeName.PREFIX + "probe";
+
+    /** The number of packs whose indexes are requested together. */
+    private static final int PACKS_TOGETHER = 1000;
 
     private final ArchiveStore store;
     private final Survey survey;
@@ -67,6 +71,7 @@ public final class Sweep implements AutoCloseable {
      */
     void run(long cutOff) throws FsException, IOException {
         Listing.Names moved = survey.lists().names();
+        List<ObjectStorage.Info> packs = new ArrayList<>();
         survey.contents().forEach(object -> {
             boolean old = object.modifiedSeconds() <= cutOff;
             LargeName name = LargeName.parse(object.name());
@@ -75,11 +80,17 @@ public final class Sweep implements AutoCloseable {
             } else if (name != null) {
                 report.kept(1);
             } else if (old && PACK.matcher(object.name()).matches()) {
-                sweepPack(object, moved.contains(MovedObjects.PREFIX + object.name()));
+                packs.add(object);
+                if (packs.size() == PACKS_TOGETHER) {
+                    sweepPacks(packs, moved);
+                    packs.clear();
+                }
             } else if (old && object.name().equals(PROBE)) {
                 deletions.addUncounted(object);
             }
         });
+        // No other contents sort after the packs.
+        sweepPacks(packs, moved);
         deletions.flush();
         shrinker.shrinkQueued();
         full.reportGivenUp();
@@ -144,11 +155,21 @@ public final class Sweep implements AutoCloseable {
         return verdict == FileNeeds.Verdict.NEEDED;
     }
 
-    private void sweepPack(ObjectStorage.Info pack, boolean hasMoved) throws FsException, IOException {
-        List<CopyLocation> index = index(pack);
-        if (index == null) {
-            return;
+    private void sweepPacks(List<ObjectStorage.Info> packs, Listing.Names moved) throws FsException, IOException {
+        try (OrderedRequests<ObjectStorage.Info, List<CopyLocation>> indexes = new OrderedRequests<>(
+                store.storage().requestLink(), packs, pack -> PackIndex.read(store.storage(), pack))) {
+            for (int i = 0; i < packs.size(); i++) {
+                ObjectStorage.Info pack = packs.get(i);
+                List<CopyLocation> index = take(indexes, i, pack);
+                if (index != null) {
+                    sweepPack(pack, index, moved.contains(MovedObjects.PREFIX + pack.name()));
+                }
+            }
         }
+    }
+
+    private void sweepPack(ObjectStorage.Info pack, List<CopyLocation> index, boolean hasMoved)
+            throws FsException, IOException {
         long waitingBefore = waiting;
         List<CopyLocation> needed = new ArrayList<>();
         for (CopyLocation location : index) {
@@ -189,9 +210,11 @@ public final class Sweep implements AutoCloseable {
     }
 
     /** Returns the index of a pack. If it cannot be read, keeps or deletes the pack as a whole and returns null. */
-    private @Nullable List<CopyLocation> index(ObjectStorage.Info pack) throws FsException, IOException {
+    private @Nullable List<CopyLocation> take(
+            OrderedRequests<ObjectStorage.Info, List<CopyLocation>> indexes, int number, ObjectStorage.Info pack)
+            throws FsException, IOException {
         try {
-            return PackIndex.read(store.storage(), pack);
+            return indexes.get(number);
         } catch (ColdObjectException | DamagedObjectException e) {
             sweepUnindexedPack(pack, e);
         } catch (IOException e) {

@@ -204,8 +204,8 @@ public interface ObjectStorage extends AutoCloseable {
         forEach(prefix, object -> object.name().compareTo(after) <= 0 || visitor.visit(object));
     }
 
-    /** Returns the link on which a caller may make several small reads at once. */
-    default StoreLink readLink() {
+    /** Returns the link on which a caller may make several small requests at once. */
+    default StoreLink requestLink() {
         return StoreLink.serial();
     }
 

@@ -72,6 +72,11 @@ public final class CombinedMoves {
         return folder(folder).keySet();
     }
 
+    /** Returns the packs that the list of a pack names. */
+    public List<String> targets(String pack) throws IOException {
+        return runs(pack).stream().map(run -> run.to.object()).distinct().toList();
+    }
+
     /** Returns where a copy has moved next; null if no list says that. */
     public CopyLocation.@Nullable Part next(CopyLocation.Part part) throws IOException {
         List<Run> runs = runs(part.object());
@@ -121,7 +126,7 @@ public final class CombinedMoves {
             return known.stamp.equals(list.stamp) || unread.add(pack);
         });
         try (OrderedRequests<String, Optional<List<Run>>> read =
-                new OrderedRequests<>(storage.readLink(), unread, this::read)) {
+                new OrderedRequests<>(storage.requestLink(), unread, this::read)) {
             for (int i = 0; i < unread.size(); i++) {
                 List<Run> runs =
                         read.get(i).filter(found -> found.size() <= MAX_RUNS).orElse(null);

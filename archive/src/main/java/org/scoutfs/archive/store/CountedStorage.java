@@ -141,7 +141,7 @@ record CountedStorage(
     }
 
     @Override
-    public StoreLink readLink() {
+    public StoreLink requestLink() {
         return isRemote() ? links.down() : StoreLink.serial();
     }
 

@@ -6,11 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.RandomAccess;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
@@ -112,16 +113,34 @@ public final class PackIndex {
         if (!Arrays.equals(digest(tail, from, bytes), wanted)) {
             throw damaged(storage, pack, "its index is damaged");
         }
-        ByteBuffer entries = ByteBuffer.wrap(tail, from, bytes).slice().order(ByteOrder.LITTLE_ENDIAN);
-        List<CopyLocation> objects = new ArrayList<>((int) count);
-        for (int at = 0; at < bytes; at += ENTRY_BYTES) {
+        return new Entries(
+                pack.name(), ByteBuffer.wrap(tail, from, bytes).slice().order(ByteOrder.LITTLE_ENDIAN));
+    }
+
+    /** Decodes an entry when it is asked for, so an index that was read ahead waits in a quarter of the memory. */
+    private static final class Entries extends AbstractList<CopyLocation> implements RandomAccess {
+        private final String pack;
+        private final ByteBuffer entries;
+
+        Entries(String pack, ByteBuffer entries) {
+            this.pack = pack;
+            this.entries = entries;
+        }
+
+        @Override
+        public int size() {
+            return entries.limit() / ENTRY_BYTES;
+        }
+
+        @Override
+        public CopyLocation get(int index) {
+            int at = Objects.checkIndex(index, size()) * ENTRY_BYTES;
             byte[] digest = new byte[Digests.BYTES];
             entries.get(at + 32, digest);
-            objects.add(new CopyLocation(
+            return new CopyLocation(
                     new ObjectName(entries.getLong(at), entries.getLong(at + 8), Digests.hex(digest)),
-                    new CopyLocation.Part(pack.name(), entries.getLong(at + 16), entries.getLong(at + 24))));
+                    new CopyLocation.Part(pack, entries.getLong(at + 16), entries.getLong(at + 24)));
         }
-        return objects;
     }
 
     private static byte[] tail(ObjectStorage storage, ObjectStorage.Info pack, int bytes) throws IOException {

@@ -72,8 +72,8 @@ record FolderStorage(ObjectStorage all, String folder) implements ObjectStorage 
     }
 
     @Override
-    public StoreLink readLink() {
-        return all.readLink();
+    public StoreLink requestLink() {
+        return all.requestLink();
     }
 
     @Override

@@ -89,6 +89,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private @Nullable List<CatalogState> presentHistory;
     private Counts counts = Counts.NONE;
     private long replaced;
+    private boolean lacksStates;
 
     EarlierVerifier(ArchiveContext context, ArchiveStore store, Verifier.Options options, TableRenewal tables)
             throws FsException {
@@ -143,7 +144,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             }
         });
         // CatalogVerifier reports the states that are lost.
-        List<String> _ = reader.readStates();
+        lacksStates |= !reader.readStates().isEmpty();
         addUnlessOfFiles(batch, into);
     }
 
@@ -191,6 +192,11 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
                             ? ", and no readable object has its contents"
                             : "; 'scoutfs archive verify --all --repair' searches for it");
         }
+    }
+
+    /** Returns whether a state could not be read, so that its copies were left out. */
+    boolean lacksStates() {
+        return lacksStates;
     }
 
     private boolean isKept(CatalogState state) throws IOException {

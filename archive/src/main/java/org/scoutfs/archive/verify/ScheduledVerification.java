@@ -150,7 +150,7 @@ public final class ScheduledVerification {
         }
         state = state.activeAt(clock.wallTime().seconds());
         save();
-        verifier.verifyCatalog(complete);
+        verifier.verifyCatalog(complete || verifier.earlier().lacksStates());
         verifier.removeObsoleteNotes();
         return verifier.damaged() == 0;
     }

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +26,7 @@ import org.scoutfs.archive.inventory.Need;
 import org.scoutfs.archive.retire.LostVersions;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.VerifyRound;
@@ -272,6 +275,21 @@ class EarlierCopiesTest {
             }
             Files.move(away, object);
             assertThat(run(1, false)).startsWith("true").endsWith("the next run goes on");
+        });
+    }
+
+    @Test
+    void theWeeklySearchReportsAStateThatItCannotRead() throws Exception {
+        f.cluster.run(() -> {
+            f.remove(saved(SMALL, SMALL, SMALL).getFirst());
+            save();
+            Set<String> states = new TreeSet<>();
+            f.packed.storage().forEach("catalog/states/", state -> states.add(state.name()));
+            f.packed.storage().put(states.iterator().next(), new byte[10]);
+            f.volume.sync();
+
+            assertThat(run(1, false)).startsWith("false").endsWith("the next run goes on");
+            assertThat(f.packed.damage().get(DamageNotes.LOST_STATES)).isNotNull();
         });
     }
 

@@ -20,6 +20,12 @@ final class GroupHold implements AutoCloseable {
     /** Of items in one hold: little beside what a transaction has blocks for, much beside what a hold costs. */
     private static final int ITEMS_BYTES = 256 << 10;
 
+    /**
+     * Dirty items stay in memory until they are committed, and take up to ten times their size. A commit begins at half
+     * of this, and the writer waits for it here.
+     */
+    private static final long MAX_DIRTY_BYTES = 10 << 20;
+
     private final FsContext fs;
     private @Nullable ClusterLock group;
     private long groupNr;
@@ -97,6 +103,12 @@ final class GroupHold implements AutoCloseable {
 
     private void hold() throws FsException {
         Transactions transactions = fs.transactions();
+        long dirty = fs.items().dirtyBytes();
+        if (dirty >= MAX_DIRTY_BYTES) {
+            transactions.sync();
+        } else if (dirty >= MAX_DIRTY_BYTES / 2) {
+            transactions.requestCommit();
+        }
         while (!held) {
             long sampled = transactions.transSeq();
             totals = withTotals ? fs.locks().lock(LockRange.totl(), LockMode.WRITE_ONLY) : null;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -23,6 +24,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.fs.FileSystem;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.mount.Cluster;
@@ -121,6 +123,38 @@ class VolumeRestoreTest {
             volume.call(() -> new VolumeRestore(volume.files(), catalog, ALL, QUIET, 10_000, 100).run());
             assertSame(catalog, volume.catalog());
             volume.checkAtRest();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void fewItemsWaitInMemoryForTheirCommit() throws Exception {
+        MountedCatalog catalog;
+        try (Volume old = new Volume(2)) {
+            old.cluster.run(() -> {
+                for (int i = 0; i < 400; i++) {
+                    byte[] name = ("user." + i).getBytes(StandardCharsets.UTF_8);
+                    long ino = old.node
+                            .vfs()
+                            .mknod(ROOT, VolumeLayout.ROOT_INO, name, Modes.S_IFREG | 0600, 0)
+                            .ino();
+                    old.node.vfs().setxattr(ROOT, ino, name, new byte[60_000], 0, false);
+                }
+            });
+            catalog = old.catalog();
+        }
+        try (Volume volume = new Volume(2)) {
+            LongSummaryStatistics dirty = new LongSummaryStatistics();
+            CatalogSource watched = visitor -> catalog.forEach(record -> {
+                visitor.record(record);
+                dirty.accept(Objects.requireNonNull(
+                        volume.node.get().counters().gauges().get("item_cache_dirty_bytes")));
+            });
+
+            volume.call(() -> new VolumeRestore(volume.files(), watched, ALL, QUIET).run());
+
+            assertThat(dirty.getMax()).isBetween(1L << 20, 11L << 20);
+            assertSame(catalog, volume.catalog());
         }
     }
 

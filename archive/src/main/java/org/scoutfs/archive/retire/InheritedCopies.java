@@ -5,12 +5,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.inventory.Inventory;
@@ -196,13 +199,17 @@ final class InheritedCopies {
     }
 
     private void transfer(List<Needed> copies, CopyTransfers transfers, Group group) throws IOException {
-        ListAhead<Needed, CopyTransfers.Outcome> steps = new ListAhead<>(
-                copies, transfers::bytes, copy -> transfers.transfer(copy, orderedBytes.get() < MAX_ORDERED_BYTES));
+        // The search for the next steps asks for the size of each copy dozens of times.
+        IdentityHashMap<Needed, Long> sizes = new IdentityHashMap<>();
+        ToLongFunction<Needed> size = copy -> Objects.requireNonNull(sizes.get(copy));
+        copies.forEach(copy -> sizes.put(copy, transfers.bytes(copy)));
+        ListAhead<Needed, CopyTransfers.Outcome> steps =
+                new ListAhead<>(copies, size, copy -> transfers.transfer(copy, orderedBytes.get() < MAX_ORDERED_BYTES));
         // A store with drives is read serially, so that its cartridges are requested in the order of the copies.
         StoreLink link = store.layout().needsDrives() ? StoreLink.serial() : stores.slowestLink();
         try (Ahead<CopyTransfers.Outcome> ahead = new Ahead<>(link, steps)) {
             for (int i = 0; i < copies.size(); i++) {
-                if (i == 0 || transfers.bytes(copies.get(i)) > 0) {
+                if (i == 0 || size.applyAsLong(copies.get(i)) > 0) {
                     long percent = Math.min(99, Math.round(100.0 * passedBytes / Math.max(1, allBytes)));
                     progress.show(
                             "contents",

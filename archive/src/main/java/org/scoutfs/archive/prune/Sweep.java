@@ -30,8 +30,11 @@ public final class Sweep implements AutoCloseable {
             Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
     private static final String PROBE = LargeName.PREFIX + "probe";
 
-    /** The number of packs whose indexes are requested together. */
-    private static final int PACKS_TOGETHER = 1000;
+    /** The most memory for the indexes of the packs that are requested together. */
+    private static final long TOGETHER_BYTES = 8 << 20;
+
+    /** Even the index of a small pack counts as this large, since its request takes memory too. */
+    private static final long MIN_INDEX_BYTES = 8 << 10;
 
     private final ArchiveStore store;
     private final Survey survey;
@@ -43,6 +46,12 @@ public final class Sweep implements AutoCloseable {
     private final PackShrinker shrinker;
     private final FullStore full;
     private final Report report;
+
+    /** The packs that are examined next. */
+    private final List<ObjectStorage.Info> packs = new ArrayList<>();
+
+    /** About the most that the indexes of these packs take. */
+    private long indexBytes;
 
     /** The number of copies that stay only because the agent's next state may need them. */
     private long waiting;
@@ -71,7 +80,7 @@ public final class Sweep implements AutoCloseable {
      */
     void run(long cutOff) throws FsException, IOException {
         Listing.Names moved = survey.lists().names();
-        List<ObjectStorage.Info> packs = new ArrayList<>();
+
         survey.contents().forEach(object -> {
             boolean old = object.modifiedSeconds() <= cutOff;
             LargeName name = LargeName.parse(object.name());
@@ -81,16 +90,16 @@ public final class Sweep implements AutoCloseable {
                 report.kept(1);
             } else if (old && PACK.matcher(object.name()).matches()) {
                 packs.add(object);
-                if (packs.size() == PACKS_TOGETHER) {
-                    sweepPacks(packs, moved);
-                    packs.clear();
+                indexBytes += Math.clamp(object.bytes(), MIN_INDEX_BYTES, PackIndex.READ_BYTES);
+                if (indexBytes >= TOGETHER_BYTES) {
+                    sweepPacks(moved);
                 }
             } else if (old && object.name().equals(PROBE)) {
                 deletions.addUncounted(object);
             }
         });
         // No other contents sort after the packs.
-        sweepPacks(packs, moved);
+        sweepPacks(moved);
         deletions.flush();
         shrinker.shrinkQueued();
         full.reportGivenUp();
@@ -155,7 +164,7 @@ public final class Sweep implements AutoCloseable {
         return verdict == FileNeeds.Verdict.NEEDED;
     }
 
-    private void sweepPacks(List<ObjectStorage.Info> packs, Listing.Names moved) throws FsException, IOException {
+    private void sweepPacks(Listing.Names moved) throws FsException, IOException {
         try (OrderedRequests<ObjectStorage.Info, List<CopyLocation>> indexes = new OrderedRequests<>(
                 store.storage().requestLink(), packs, pack -> PackIndex.read(store.storage(), pack))) {
             for (int i = 0; i < packs.size(); i++) {
@@ -166,6 +175,8 @@ public final class Sweep implements AutoCloseable {
                 }
             }
         }
+        packs.clear();
+        indexBytes = 0;
     }
 
     private void sweepPack(ObjectStorage.Info pack, List<CopyLocation> index, boolean hasMoved)

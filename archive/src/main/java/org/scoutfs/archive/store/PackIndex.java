@@ -29,7 +29,7 @@ public final class PackIndex {
     static final int END_BYTES = 48;
 
     /** The number of bytes that are first read from the end of a pack. A usual index fits, so one request is enough. */
-    private static final int READ_BYTES = 1 << 20;
+    public static final int READ_BYTES = 1 << 20;
 
     private static final long MAGIC = ByteBuffer.wrap("SCOUTPK1".getBytes(StandardCharsets.US_ASCII))
             .order(ByteOrder.LITTLE_ENDIAN)

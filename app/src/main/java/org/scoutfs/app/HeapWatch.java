@@ -10,8 +10,13 @@ import java.util.function.LongSupplier;
 final class HeapWatch {
     private static final long POLL_MS = 200;
 
-    /** The young generation has up to 128 MiB of this. */
-    private static final long GARBAGE_BYTES = 160L << 20;
+    /**
+     * The young generation may have all of this, so a smaller limit would cause a collection each time that it fills.
+     */
+    private static final long MIN_GARBAGE_BYTES = 128L << 20;
+
+    /** A collection takes longer with more live objects, so a larger heap waits for more garbage. */
+    private static final long USUAL_GARBAGE_BYTES = 160L << 20;
 
     /** An agent takes hours to gather that much in the old generation, and would seem to leak all the while. */
     static final long MAX_POLLS = 5 * 60_000 / POLL_MS;
@@ -46,7 +51,8 @@ final class HeapWatch {
 
     void poll() {
         polls++;
-        if (polls == MAX_POLLS || usedBytes.getAsLong() > liveBytes + Math.max(GARBAGE_BYTES, liveBytes / 2)) {
+        long garbageBytes = Math.max(Math.clamp(liveBytes, MIN_GARBAGE_BYTES, USUAL_GARBAGE_BYTES), liveBytes / 2);
+        if (polls == MAX_POLLS || usedBytes.getAsLong() > liveBytes + garbageBytes) {
             polls = 0;
             collect.run();
             liveBytes = usedBytes.getAsLong();

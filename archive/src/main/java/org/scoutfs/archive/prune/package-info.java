@@ -29,7 +29,8 @@
  * notes which copies a repack may leave out.
  *
  * <p>The lists of stored and of needed objects are sorted in temporary files, about 300 bytes for each copy, and then
- * merged. No cold contents are read. Pruning runs on one thread; time and randomness come from the host.
+ * merged. No cold contents are read. One thread makes all decisions. In a bucket, the requests for several states or
+ * packs run at once. Time and randomness come from the host.
  */
 @NullMarked
 package org.scoutfs.archive.prune;

@@ -192,7 +192,7 @@ class ArchiveMistakesTest {
                         "readCatalog",
                         Edit.REPLACED,
                         "archive/sim/FormerDefects"),
-                new Mistake("there is no gate", "archive/gate/Gate.examine", "passes", Edit.TRUE));
+                new Mistake("there is no gate", "archive/gate/Gate.examine", "holdsCopies", Edit.LEFT_OUT));
         SeedRange.requireFinding(
                 mistakes, dir, "has lost the inherited", 251, Set.of(Feature.RETIRED_STORE, Feature.WRONG_CONTROL));
     }

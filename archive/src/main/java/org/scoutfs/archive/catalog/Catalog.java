@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
@@ -305,7 +306,13 @@ public final class Catalog {
     /** Verifies some states like {@link #verify(Consumer)}. */
     public List<CatalogState> verify(List<CatalogState> some, Consumer<String> problems)
             throws FsException, IOException {
-        return new CatalogCheck(this, segments, states).failing(some, _ -> true, problems);
+        return verify(some, problems, _ -> {});
+    }
+
+    /** Verifies some states, and reports how many of them it has read. */
+    public List<CatalogState> verify(List<CatalogState> some, Consumer<String> problems, IntConsumer progress)
+            throws FsException, IOException {
+        return new CatalogCheck(this, segments, states).failing(some, _ -> true, problems, progress);
     }
 
     /**
@@ -317,7 +324,8 @@ public final class Catalog {
                 .failing(
                         states.listAll(),
                         why -> why instanceof DamagedObjectException && !(why instanceof LaterFormatException),
-                        problems);
+                        problems,
+                        _ -> {});
     }
 
     /** Receives inodes, each with a state that contains the inode in that form. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.error.FsException;
@@ -25,12 +26,19 @@ final class CatalogCheck {
         this.states = states;
     }
 
-    /** Returns the states that have a failure which counts, and reports each such failure once. */
-    List<CatalogState> failing(List<CatalogState> some, Predicate<ObjectException> counts, Consumer<String> problems)
+    /**
+     * Returns the states that have a failure which counts, and reports each such failure once.
+     *
+     * @param progress receives the number of states that were read
+     */
+    List<CatalogState> failing(
+            List<CatalogState> some, Predicate<ObjectException> counts, Consumer<String> problems, IntConsumer progress)
             throws FsException, IOException {
         List<CatalogState> failing = new ArrayList<>();
         Set<ObjectException> reported = new HashSet<>();
+        int done = 0;
         for (CatalogState state : some) {
+            progress.accept(done++);
             List<ObjectException> found =
                     failures(state).stream().filter(counts).toList();
             // A state that is gone was pruned meanwhile, and is not damaged.

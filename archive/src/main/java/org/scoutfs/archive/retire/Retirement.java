@@ -112,9 +112,7 @@ public final class Retirement {
             progress.begin("copying the earlier states");
             int states = PastCopy.copy(store.storage(), inheritance.storage(), clock, log, progress);
             InheritedCopies copies = new InheritedCopies(context, store, inheritance, progress);
-            long damagedStates = new Catalog(inheritance.storage(), clock)
-                    .verify(problem -> log.problem("a state of " + store.location() + " is damaged: " + problem))
-                    .size();
+            long damagedStates = readStatesBack();
             damagedStates += missingStates(store.storage());
             for (Inheritance one : earlier) {
                 damagedStates += missingStates(one.storage());
@@ -135,6 +133,21 @@ public final class Retirement {
             }
             return result;
         }
+    }
+
+    /** Returns how many of the copied states are damaged. */
+    private int readStatesBack() throws FsException, IOException {
+        Catalog copy = new Catalog(inheritance.storage(), clock);
+        List<CatalogState> all = copy.allStates();
+        return copy.verify(
+                        all,
+                        problem -> log.problem("a state of " + store.location() + " is damaged: " + problem),
+                        done -> progress.show(
+                                "reading",
+                                "read back " + done + " of " + Counted.of(all.size(), "state"),
+                                done,
+                                all.size()))
+                .size();
     }
 
     /** The needs of the volume and of each catalog are sorted, and each has about the records of a state. */

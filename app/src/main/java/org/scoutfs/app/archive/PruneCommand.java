@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
             "It deletes earlier states that are older than --keep-states. Then it deletes the copies of"
                     + " removed files and of earlier data versions, unless a file or a remaining state needs"
                     + " them. What it deletes can no longer be restored or undeleted. Packs that are mostly"
-                    + " obsolete are rewritten to free their space. Agents may keep running."
+                    + " obsolete are rewritten to free their space, and small ones are merged. Agents may keep"
+                    + " running."
         },
         footer = {
             "",

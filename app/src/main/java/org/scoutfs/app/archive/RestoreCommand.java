@@ -169,7 +169,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     @Option(
             names = {"-f", "--force"},
-            description = "Overwrite devices that are not empty; their data is lost. With --path, replace existing"
+            description = "Overwrite devices that are not empty; their data is lost. A restore that was"
+                    + " interrupted on them goes on instead. With --path, replace existing"
                     + " files that differ, each only after its archived contents have been read completely, and"
                     + " reset the attributes of directories.")
     private boolean force;
@@ -437,6 +438,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
      */
     private @Nullable Made resume(Host host, RestorePlan plan, SuperBlock former, AgentLog log, JobProgress progress)
             throws FsException, IOException {
+        remark("an earlier restore has left this volume unfinished; after step 2 it is known whether its files stay");
         Mount mount;
         try {
             mount = mount(host);

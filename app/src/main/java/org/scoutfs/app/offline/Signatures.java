@@ -91,9 +91,10 @@ final class Signatures {
                 && BlockHeader.magic(OfflineDevices.superBytes(device), 0) == Magic.UNFINISHED) {
             throw new FsException(
                     Errno.EINVAL,
-                    device.name() + ": belongs to a volume whose restore has not finished; use --force to overwrite it",
+                    device.name() + ": belongs to a volume whose restore has not finished",
                     new Advice("first make sure that 'scoutfs archive restore' no longer runs on another host; with"
-                            + " --force, that command goes on where it has stopped"));
+                            + " --force, that command goes on where it has stopped, and other commands overwrite"
+                            + " the volume"));
         }
     }
 

@@ -130,7 +130,9 @@ public final class RestorePlan {
 
     @SuppressWarnings("ReferenceEquality") // A Choice keeps an unchanged inode's instance, so != detects a change.
     private void planVolume(VolumeRestore.Progress progress) throws FsException, IOException {
-        long about = lookup.superBlock().inodeCount();
+        // The super block counts only the inodes whose log trees are merged, which in a new volume is the root alone.
+        long counted = lookup.superBlock().inodeCount();
+        long about = counted > 1 ? counted : 0;
         progress.at(0, about);
         InodeSet all = new InodeSet();
         InodeSet unfilled = new InodeSet();

@@ -194,6 +194,6 @@ class ArchiveMistakesTest {
                         "archive/sim/FormerDefects"),
                 new Mistake("there is no gate", "archive/gate/Gate.examine", "holdsCopies", Edit.LEFT_OUT));
         SeedRange.requireFinding(
-                mistakes, dir, "has lost the inherited", 251, Set.of(Feature.RETIRED_STORE, Feature.WRONG_CONTROL));
+                mistakes, dir, "has lost the inherited", 352, Set.of(Feature.RETIRED_STORE, Feature.WRONG_CONTROL));
     }
 }

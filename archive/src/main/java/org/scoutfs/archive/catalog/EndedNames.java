@@ -27,11 +27,15 @@ final class EndedNames {
     private final SegmentReaders readers;
 
     private final BiPredicate<Long, CatalogInode> archived;
+    private final StateInodes inodes;
 
     /** The inodes that later states of the history keep with exactly their contents. */
     private InodeSet exact = new InodeSet();
     /** The inodes that they keep with any copy. */
     private InodeSet later = new InodeSet();
+    /** The inodes of the latest state that have not differed in any state so far. They are in neither set above yet. */
+    private InodeSet unchanged = new InodeSet();
+
     /** The inodes that the state which was read last has, and no later one. */
     private InodeSet ended = new InodeSet();
     /** Whether any of these is a directory, or has a copy. */
@@ -54,6 +58,7 @@ final class EndedNames {
         this.segments = segments;
         this.states = states;
         this.readers = new SegmentReaders(segments);
+        this.inodes = new StateInodes(segments, readers, this::visit);
     }
 
     /** Reads the segments of thinned states ahead, for {@link #forEachInode}. */
@@ -87,7 +92,6 @@ final class EndedNames {
                 .filter(state -> !state.thinned())
                 .findFirst()
                 .orElseThrow();
-        StateInodes inodes = new StateInodes(segments, readers, this::visit);
         CatalogState next = null;
         List<CatalogState> newestFirst =
                 List.copyOf(all.subSet(due.first(), true, last, true).descendingSet());
@@ -104,9 +108,7 @@ final class EndedNames {
                 if (next != null && Retention.isOneHistory(state, next, begins)) {
                     inodes.readEarlier(state, own);
                 } else {
-                    later = new InodeSet();
-                    exact = new InodeSet();
-                    inodes.readAll(state, own, null);
+                    beginHistory(state, own, due.contains(state));
                 }
                 if (due.contains(state)) {
                     report(state, own, visitor);
@@ -119,23 +121,47 @@ final class EndedNames {
     }
 
     /**
-     * A file that has changed since its last copy stays in two forms: the last one, and the last that was archived.
-     * Both name that copy, and users get only the second.
+     * Most inodes are the same in all states, so only the directories of the latest one are read, unless it is due
+     * itself.
      */
-    private void visit(long ino, CatalogInode inode) throws IOException {
+    private void beginHistory(CatalogState latest, List<Segment> own, boolean isDue) throws FsException, IOException {
+        later = new InodeSet();
+        exact = new InodeSet();
+        unchanged = new InodeSet();
+        if (isDue) {
+            inodes.readAll(latest, own, null);
+        } else {
+            unchanged = inodes.skip(latest, own);
+        }
+    }
+
+    private void visit(long ino, CatalogInode inode) throws FsException, IOException {
+        if (unchanged.contains(ino)) {
+            unchanged.remove(ino);
+            CatalogInode kept = inodes.inLater(ino);
+            boolean _ = kept != null && addForm(ino, kept);
+        }
+        if (addForm(ino, inode)) {
+            ended.add(ino);
+            restorable |= later.contains(ino);
+        }
+    }
+
+    /**
+     * Returns whether no later state keeps what this form of an inode has. A file that has changed since its last copy
+     * stays in two forms: the last one, and the last that was archived. Both name that copy, and users get only the
+     * second.
+     */
+    private boolean addForm(long ino, CatalogInode inode) throws IOException {
         boolean directory = Modes.isDirectory(inode.item().mode());
         if (exact.contains(ino)) {
-            return;
+            return false;
         }
         if (directory || inode.xattrs().stream().anyMatch(EndedNames::isRecord)) {
             boolean first = later.add(ino);
-            if (((directory || inode.item().size() == 0 || archived.test(ino, inode)) && exact.add(ino)) || first) {
-                ended.add(ino);
-                restorable = true;
-            }
-        } else if (!later.contains(ino)) {
-            ended.add(ino);
+            return ((directory || inode.item().size() == 0 || archived.test(ino, inode)) && exact.add(ino)) || first;
         }
+        return !later.contains(ino);
     }
 
     private static boolean isRecord(CatalogInode.Xattr xattr) {

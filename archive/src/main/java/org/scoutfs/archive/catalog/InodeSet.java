@@ -76,6 +76,14 @@ public final class InodeSet {
         return (before & 1L << ino) == 0;
     }
 
+    InodeSet copy() throws IOException {
+        InodeSet copy = new InodeSet(inMemory);
+        for (Map.Entry<Long, MemorySegment> group : groups.entrySet()) {
+            copy.groups.put(group.getKey(), copy.newGroup().copyFrom(group.getValue()));
+        }
+        return copy;
+    }
+
     void remove(long ino) {
         MemorySegment group = group(ino >>> GROUP_BITS);
         if (group != null) {

@@ -58,6 +58,11 @@ final class Reachable {
         }
     }
 
+    /** Returns the inodes that have a name. */
+    InodeSet inodes() {
+        return inodes;
+    }
+
     Filter filter() {
         return new Filter();
     }

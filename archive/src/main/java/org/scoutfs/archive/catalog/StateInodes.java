@@ -62,6 +62,26 @@ final class StateInodes {
     }
 
     /**
+     * Begins with a state like {@link #readAll}, but reads only its directories and visits nothing. Returns the numbers
+     * of its inodes.
+     */
+    InodeSet skip(CatalogState state, List<Segment> own) throws FsException, IOException {
+        known = new Reachable(ino -> readers.merged(own, ino)).inodes();
+        later = own;
+        laterSeq = state.seq();
+        return known.copy();
+    }
+
+    /**
+     * Returns an inode as the last state has it that was read to its end. What has just differed is in its newest
+     * segments.
+     */
+    @Nullable
+    CatalogInode inLater(long ino) throws FsException, IOException {
+        return inode(later, ino);
+    }
+
+    /**
      * Visits the inodes in which a state differs from the later state that was read last. Reads the whole state if it
      * is the first, or if the two are unrelated.
      */

@@ -21,7 +21,10 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * parts in flight as the link allows. An object that fits into one part is sent with a single request at the end.
  */
 final class S3Upload implements ObjectStorage.Upload {
+    /** Most packs and segments are far smaller than they might have become, so the buffer begins small. */
     private static final int MIN_BUFFER = 64 << 10;
+
+    private static final int GROWTH = 16;
 
     private final S3Bucket bucket;
     private final String name;
@@ -29,6 +32,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private final UnfinishedUploads unfinished;
     private final StoreLink link;
     private final int partBytes;
+    private final long expectedBytes;
     private final Deque<Transfer<CompletedPart>> inFlight = new ArrayDeque<>();
     private final List<CompletedPart> sent = new ArrayList<>();
     private int startedParts;
@@ -54,7 +58,8 @@ final class S3Upload implements ObjectStorage.Upload {
         this.unfinished = unfinished;
         this.link = link;
         this.partBytes = PartSizes.of(name, expectedBytes);
-        this.part = new byte[Math.clamp(expectedBytes, MIN_BUFFER, partBytes)];
+        this.expectedBytes = expectedBytes;
+        this.part = new byte[MIN_BUFFER];
     }
 
     @Override
@@ -64,7 +69,8 @@ final class S3Upload implements ObjectStorage.Upload {
                 guarded(this::sendPart);
             }
             if (filled == part.length) {
-                part = Arrays.copyOf(part, Math.clamp(2L * part.length, 0, partBytes));
+                long wanted = Math.clamp(expectedBytes, 2L * filled, (long) GROWTH * filled);
+                part = Arrays.copyOf(part, (int) Math.min(wanted, partBytes));
             }
             int count = Math.min(bytes.remaining(), part.length - filled);
             bytes.get(part, filled, count);

@@ -41,7 +41,7 @@ import org.scoutfs.host.Host;
  * would be given to other changes, and nobody would tell that the former ones are gone. So the device is flushed before
  * a read returns.
  *
- * <p><b>Memory</b> does not depend on the volume: 128 MiB of blocks, and one more for each log tree; some 10 MiB of
+ * <p><b>Memory</b> does not depend on the volume: 48 MiB of blocks, and one more for each log tree; some 10 MiB of
  * inode numbers; of a directory, {@link CatalogEntries#POSITIONS} entries and {@link RunList#MOST} runs; of a file, as
  * many runs, and all its extended attributes. One thread.
  */
@@ -49,10 +49,10 @@ public final class CommittedCatalog implements AutoCloseable {
     private static final int IO_THREADS = 4;
 
     /**
-     * Of each cache. Log trees have their own, so that those blocks that are used again soon stay while {@code fs_root}
-     * is read.
+     * Of the cache for {@code fs_root}, which is read in the order of its keys. Log trees have their own of twice that
+     * size, so that those blocks that are used again soon stay while {@code fs_root} is read.
      */
-    private static final long CACHE_BYTES = 64L << 20;
+    private static final long CACHE_BYTES = 16L << 20;
 
     private static final long PINNED_BYTES = 512L << 20;
 
@@ -104,7 +104,7 @@ public final class CommittedCatalog implements AutoCloseable {
     /**
      * With other limits.
      *
-     * @param cacheBytes of each of two caches
+     * @param cacheBytes as {@link #CACHE_BYTES}
      */
     CommittedCatalog(Host host, BlockDevice meta, long cacheBytes, int batch, int commits, int mostRuns)
             throws FsException {
@@ -121,7 +121,7 @@ public final class CommittedCatalog implements AutoCloseable {
             throw e;
         }
         this.fsCache = cache(superBlock, cacheBytes);
-        this.logCache = cache(superBlock, cacheBytes);
+        this.logCache = cache(superBlock, 2 * cacheBytes);
     }
 
     private BlockCache cache(SuperBlock superBlock, long cacheBytes) {

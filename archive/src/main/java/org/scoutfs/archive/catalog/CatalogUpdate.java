@@ -9,7 +9,7 @@ import org.scoutfs.error.FsException;
 
 /** Collects the changes that become a new state of a catalog. Not thread-safe. */
 public final class CatalogUpdate implements AutoCloseable {
-    private static final long MEMORY_BYTES = 64 << 20;
+    private static final long MEMORY_BYTES = 32 << 20;
 
     private final Catalog catalog;
     private final @Nullable CatalogState base;

@@ -14,9 +14,9 @@ final class SegmentReaders {
     private static final int MAX_EARLY = 128;
 
     /** The total read-ahead of all segments that one merged cursor reads. */
-    private static final int READ_AHEAD_BYTES = 64 << 20;
+    private static final int READ_AHEAD_BYTES = 32 << 20;
 
-    private static final int MAX_READ_AHEAD_BYTES = 8 << 20;
+    private static final int MAX_READ_AHEAD_BYTES = 4 << 20;
 
     private final StoredSegments segments;
     private final BlockCache cache;

@@ -278,6 +278,7 @@ public final class HistoryAnswers {
         AskedPath path = new AskedPath(asker, names);
         boolean[] seen = {false};
         boolean[] archived = {false};
+        boolean[] thinned = {false};
         byte[] found = firstResult(0, (catalog, states) -> {
             CatalogState state = new PathHistory(catalog, path, ContentsChoice::stored)
                     .last(
@@ -285,10 +286,16 @@ public final class HistoryAnswers {
                                     .filter(s -> s.unixSeconds() <= latestSeconds)
                                     .toList(),
                             (ino, inode) -> {
-                                seen[0] |= !OpenState.isDevice(inode);
-                                archived[0] |= !OpenState.isDevice(inode)
-                                        && ContentsChoice.stored(ino, inode) == PathHistory.Stored.ARCHIVED;
-                                return !OpenState.isDevice(inode) && ContentsChoice.exact(stores, ino, inode) != null;
+                                if (OpenState.isDevice(inode)) {
+                                    return false;
+                                }
+                                boolean hasCopy = ContentsChoice.exact(stores, ino, inode) != null;
+                                seen[0] = true;
+                                archived[0] |=
+                                        !hasCopy && ContentsChoice.stored(ino, inode) == PathHistory.Stored.ARCHIVED;
+                                // A file with a copy is passed over only in a thinned state that does not keep it.
+                                thinned[0] |= hasCopy;
+                                return hasCopy;
                             });
             return state == null
                     ? null
@@ -301,6 +308,11 @@ public final class HistoryAnswers {
             throw new Refusal(
                     Errno.ENODATA,
                     "it was archived, but only into a store that is away or was given up: ask the administrator");
+        }
+        if (found == null && thinned[0]) {
+            throw new Refusal(
+                    Errno.ENOENT,
+                    "it had a later name or version, and prune has kept it only under its last name: see 'scoutfs archive deleted'");
         }
         if (found == null) {
             throw seen[0]

@@ -596,12 +596,15 @@ class HistoryAnswersTest {
         states.publish();
         directory("d", ALICE, 0755);
         file("d/brief", ALICE, "hers");
-        present.add(file("lives", ALICE, "on").ino);
+        Node lives = file("lives", ALICE, "on");
+        present.add(lives.ino);
+        states.link("/home/former", lives);
         Node edited = file("edited", ALICE, "old");
         states.publish();
         change(edited, item -> item.setDataVersion(item.dataVersion() + 1));
         states.remove("/home/d/brief");
         states.remove("/home/d");
+        states.remove("/home/former");
         states.publish();
         states.remove("/home/edited");
         states.publish();
@@ -630,5 +633,6 @@ class HistoryAnswersTest {
         assertThat(catalog.at(WrittenStates.TIME + 90, names("home/d")))
                 .isEqualTo(catalog.allStates().getFirst());
         assertThat(catalog.at(WrittenStates.TIME + 90, names("home/lives"))).isNull();
+        assertThatThrownBy(() -> contents(user(ALICE), "former")).hasMessageContaining("only under its last name");
     }
 }

@@ -23,6 +23,7 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.stores.Inheritance;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.host.HostClock;
@@ -160,11 +161,11 @@ public final class Witness implements AutoCloseable {
                     && !Modes.isRegular(inode.item().mode())) {
                 boolean _ = special.add(ino);
             }
-            add(store.id(), ArchiveRecord.all(ino, inode));
+            add(store.id(), ino, inode);
         }));
         for (Inheritance one : catalogs) {
-            found.addAll(new Catalog(one.storage(), clock)
-                    .forEachInode((_, ino, inode) -> add(one.retired(), ArchiveRecord.all(ino, inode))));
+            found.addAll(
+                    new Catalog(one.storage(), clock).forEachInode((_, ino, inode) -> add(one.retired(), ino, inode)));
         }
         store.checkPresent();
         return found;
@@ -174,7 +175,9 @@ public final class Witness implements AutoCloseable {
      * A state wants the record of the store that wrote it, and each later version that an interim copy or a retired
      * store had.
      */
-    private void add(long writer, Map<ArchiveRecord, Boolean> all) throws IOException {
+    private void add(long writer, long ino, CatalogInode inode) throws IOException {
+        Map<ArchiveRecord, Boolean> all =
+                ArchiveRecord.all(ino, inode, id -> id == writer || inherited.containsKey(id));
         Map<Long, ArchiveRecord> finished = new HashMap<>();
         all.forEach((record, interim) -> {
             if (!interim) {
@@ -182,9 +185,7 @@ public final class Witness implements AutoCloseable {
             }
         });
         for (ArchiveRecord record : all.keySet()) {
-            if ((record.store() == writer || inherited.containsKey(record.store()))
-                    && !isOutdone(record, finished.get(writer))
-                    && !isOutdone(record, finished.get(record.store()))) {
+            if (!isOutdone(record, finished.get(writer)) && !isOutdone(record, finished.get(record.store()))) {
                 records.add(record.location() + "|" + record.store());
                 if (record.location().isInPack() && !record.location().object().equals(lastPack)) {
                     lastPack = record.location().object();

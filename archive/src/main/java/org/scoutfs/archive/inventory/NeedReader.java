@@ -37,6 +37,7 @@ public final class NeedReader {
     private final Resolver resolver;
     private final HostClock clock;
     private final Visitor visitor;
+    private final boolean brief;
     private final Set<Long> listsNeeded = new HashSet<>();
 
     /** Receives the needs. */
@@ -46,6 +47,19 @@ public final class NeedReader {
     }
 
     public NeedReader(Resolver resolver, HostClock clock, Visitor visitor) {
+        this(resolver, clock, visitor, false);
+    }
+
+    /**
+     * Returns a reader of {@linkplain Need#brief brief} needs. It is faster, since it skips the records of unrelated
+     * stores.
+     */
+    public static NeedReader brief(Resolver resolver, HostClock clock, Visitor visitor) {
+        return new NeedReader(resolver, clock, need -> visitor.need(need.brief()), true);
+    }
+
+    private NeedReader(Resolver resolver, HostClock clock, Visitor visitor, boolean brief) {
+        this.brief = brief;
         this.store = resolver.store();
         this.resolver = resolver;
         this.clock = clock;
@@ -131,7 +145,8 @@ public final class NeedReader {
     /** Lists what one inode needs, for a caller that reads the states itself. */
     public void readInode(long writer, @Nullable CatalogState state, long ino, CatalogInode inode)
             throws FsException, IOException {
-        Map<ArchiveRecord, Boolean> records = ArchiveRecord.all(ino, inode);
+        Map<ArchiveRecord, Boolean> records = ArchiveRecord.all(
+                ino, inode, id -> !brief || id == store.id() || id == writer || resolver.inheritance(id) != null);
         for (ArchiveRecord record : records.keySet()) {
             if (isSupersededInterim(record, records)) {
                 continue;

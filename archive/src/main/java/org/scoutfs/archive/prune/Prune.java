@@ -286,8 +286,7 @@ public final class Prune {
         try (Survey survey = new Survey(run);
                 Gate gate = new Gate(volume, store, host.clock(), report::problem)) {
             // The states that stay, own and inherited, say what is needed.
-            NeedReader needs = new NeedReader(
-                    survey.resolver(), host.clock(), need -> survey.inventory().add(need.brief()));
+            NeedReader needs = NeedReader.brief(survey.resolver(), host.clock(), survey.inventory()::add);
             LatestState latest = states.forEachKeptInode((state, ino, inode) -> {
                 report.read();
                 needs.readInode(store.id(), state, ino, inode);

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
@@ -167,17 +168,30 @@ public record ArchiveRecord(
      * copy.
      */
     public static Map<ArchiveRecord, Boolean> all(long ino, CatalogInode inode) {
+        return all(ino, inode, _ -> true);
+    }
+
+    /** Returns those of {@link #all(long, CatalogInode)} that belong to some stores. The others are not parsed. */
+    public static Map<ArchiveRecord, Boolean> all(long ino, CatalogInode inode, LongPredicate stores) {
         Map<ArchiveRecord, Boolean> records = new LinkedHashMap<>();
         for (CatalogInode.Xattr xattr : inode.xattrs()) {
             String name = NameText.decode(xattr.name());
             boolean interim = name.endsWith(INTERIM);
             String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
-            ArchiveRecord record = isRecordName(plain) ? parse(NameText.decode(xattr.value())) : null;
+            ArchiveRecord record = isRecordName(plain) ? parseIfOf(NameText.decode(xattr.value()), stores) : null;
             if (record != null && record.object().ino() == ino) {
                 records.merge(record, interim, Boolean::logicalAnd);
             }
         }
         return records;
+    }
+
+    private static @Nullable ArchiveRecord parseIfOf(String text, LongPredicate stores) {
+        try {
+            return stores.test(HexFormat.fromHexDigitsToLong(word(text, "store="))) ? parse(text) : null;
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 
     /**

@@ -186,9 +186,10 @@ public record ArchiveRecord(
         return records;
     }
 
+    /** A pass over a catalog sees each record once, and would only fill the cache of {@link #parse}. */
     private static @Nullable ArchiveRecord parseIfOf(String text, LongPredicate stores) {
         try {
-            return stores.test(HexFormat.fromHexDigitsToLong(word(text, "store="))) ? parse(text) : null;
+            return stores.test(HexFormat.fromHexDigitsToLong(word(text, "store="))) ? parseWords(text) : null;
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -269,6 +270,12 @@ public record ArchiveRecord(
             }
         }
         return rest;
+    }
+
+    /** Leaves out the digests and names, whose hashes are slow to compute. */
+    @Override
+    public int hashCode() {
+        return Long.hashCode(31 * (31 * store + object().ino()) + version());
     }
 
     /** Returns this record with another location of the same contents. */

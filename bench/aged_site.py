@@ -21,7 +21,6 @@ SCOUTFS = os.environ["SCOUTFS"]
 PORT = 9000
 ENDPOINT = ("--endpoint", f"http://127.0.0.1:{PORT}")
 RULE = '[[rule]]\nname = "one"\npath = "/one"\nstores = ["{store}"]\n'
-PAST_SECONDS = 3 * 86400
 # The second agent of a site reads all files again, since the first one has marked them.
 TIMEOUT_SECONDS = 1800
 os.environ.update(AWS_ACCESS_KEY_ID="bench", AWS_SECRET_ACCESS_KEY="benchbench", AWS_REGION="us-east-1", AWS_EC2_METADATA_DISABLED="true")
@@ -141,14 +140,12 @@ class Site:
         self.set_rule("a")
         self.archive("settings", "--keep-past=90d")
 
-    def go_back(self) -> None:
-        """Lets the commands and the bucket live three days ago."""
-        library = subprocess.run(["faketime", "now", "printenv", "LD_PRELOAD"], check=True, capture_output=True, text=True).stdout.strip()
-        self.environment = {"LD_PRELOAD": library, "FAKETIME": f"-{PAST_SECONDS}", "FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_FORCE_MONOTONIC_FIX": "0", "NO_FAKE_STAT": "1", "FAKETIME_CACHE_DURATION": "86400"}
-        self.bucket.age = PAST_SECONDS
-
-    def go_forward(self) -> None:
-        self.environment, self.bucket.age = {}, 0
+    def set_clock(self, hours: int) -> None:
+        """Lets the commands and the bucket live some hours from now."""
+        self.environment, self.bucket.age = {}, -hours * 3600
+        if hours:
+            library = subprocess.run(["faketime", "now", "printenv", "LD_PRELOAD"], check=True, capture_output=True, text=True).stdout.strip()
+            self.environment = {"LD_PRELOAD": library, "FAKETIME": f"{hours * 3600:+}", "FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_FORCE_MONOTONIC_FIX": "0", "NO_FAKE_STAT": "1", "FAKETIME_CACHE_DURATION": "86400"}
 
     def pass_minutes(self, count: int) -> None:
         with self.running_agent(catalog_ms=20):

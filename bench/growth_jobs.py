@@ -16,6 +16,7 @@ ROUND_TRIP_SECONDS = float(os.environ.get("BENCH_ROUND_TRIP_MS", 30)) / 1000
 LOGS = os.environ.get("BENCH_LOGS")
 IDLE_SECONDS = 10
 FILES_PER_MINUTE = 500
+FEW_MINUTES = 20
 
 
 @dataclass
@@ -64,7 +65,7 @@ def prune(site: Site) -> None:
 
 def age(site: Site) -> None:
     minutes = site.files // FILES_PER_MINUTE
-    site.go_back()
+    site.set_clock(-72)
     site.make()
     with job(site, "first storing"):
         site.archive("run", "--once")
@@ -72,7 +73,10 @@ def age(site: Site) -> None:
     site.pass_minutes(minutes // 4)
     prune(site)
     site.pass_minutes(minutes // 4)
-    site.go_forward()
+    # The states of these minutes are a day old only for the last prune.
+    site.set_clock(-20)
+    site.pass_minutes(FEW_MINUTES)
+    site.set_clock(0)
     with job(site, "states with merges"):
         site.bucket.round_trip = 0
         site.pass_minutes(minutes // 2)
@@ -125,6 +129,12 @@ def daily_jobs(site: Site) -> None:
         prune(site)
     with job(site, "prune, nothing to remove"):
         prune(site)
+    # This one also thins states, merges packs and deletes, but no more of them at a larger site.
+    site.pass_minutes(FEW_MINUTES)
+    site.set_clock(10)
+    with job(site, f"prune after {FEW_MINUTES} minutes"):
+        prune(site)
+    site.set_clock(0)
 
 
 def disasters(site: Site) -> None:

@@ -3,6 +3,7 @@
 Its files have 100 bytes, and lie in directories of 1000. One in a hundred ends with a hole of 1 MiB, and so has an object of its own. A tenth share one
 directory, and a rule keeps another tenth out of the second store. For each 500 files the site has had one busy minute: a directory got a file and lost an
 earlier one, and the agent wrote a pack and a state. The first half of these minutes lie three days back, and the site was pruned after a quarter.
+Twenty more minutes lie 20 hours back.
 """
 
 import contextlib

@@ -46,7 +46,7 @@
  * </pre>
  *
  * <p>The last 64 KiB are read first. They have the root, so a key in a segment of up to a million inodes costs one more
- * read, in larger ones two. Reading a whole segment fetches up to 8 MiB at once.
+ * read, in larger ones two. Reading a whole segment fetches up to 4 MiB at once.
  *
  * <h2>The index of removals</h2>
  *

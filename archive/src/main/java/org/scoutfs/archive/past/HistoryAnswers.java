@@ -312,7 +312,8 @@ public final class HistoryAnswers {
         if (found == null && thinned[0]) {
             throw new Refusal(
                     Errno.ENOENT,
-                    "it had a later name or version, and prune has kept it only under its last name: see 'scoutfs archive deleted'");
+                    "it had a later name or version, and prune has kept it only under its last name: see 'scoutfs"
+                            + " archive deleted'");
         }
         if (found == null) {
             throw seen[0]

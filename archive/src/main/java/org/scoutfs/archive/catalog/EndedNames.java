@@ -22,7 +22,6 @@ import org.scoutfs.libc.NameText;
 final class EndedNames {
     private static final long MEMORY_BYTES = 24 << 20;
 
-    private final StoredSegments segments;
     private final StoredStates states;
     private final SegmentReaders readers;
 
@@ -55,7 +54,6 @@ final class EndedNames {
     /** @param archived whether a file has a copy of exactly its contents */
     EndedNames(StoredSegments segments, StoredStates states, BiPredicate<Long, CatalogInode> archived) {
         this.archived = archived;
-        this.segments = segments;
         this.states = states;
         this.readers = new SegmentReaders(segments);
         this.inodes = new StateInodes(segments, readers, this::visit);

@@ -70,7 +70,7 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
             stores.requireNotNeededAgain(known);
             // The store is treated as retiring here, so that it is opened even if it was omitted or lost.
             ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
-            try (StoreSet opened = stores.openAll(settings)) {
+            try (StoreSet opened = stores.open(settings)) {
                 if (known.state() == KnownStore.State.RETIRED) {
                     // The volume's ownership of the store is ended again, because the previous run may have been
                     // interrupted before that step.

@@ -21,14 +21,11 @@ import org.scoutfs.host.Host;
 
 /** A mounted volume with its stores and archive settings, for the commands that change them. Only root can open it. */
 final class VolumeStores implements AutoCloseable {
-    /** How long a command waits for the other stores to open once the first one is open. */
-    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /**
-     * The same for a command that cannot finish without all stores. On a busy host, loading the client for buckets
-     * alone may take more than ten seconds.
+     * How long a command waits for the other stores to open once the first one is open. On a busy host, loading the
+     * client for buckets alone may take more than ten seconds.
      */
-    private static final long OPEN_ALL_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /**
      * How long a change of the settings waits for the other stores to open. A store that is late gets the change from
@@ -85,11 +82,6 @@ final class VolumeStores implements AutoCloseable {
     /** Opens the usable stores of some settings. Some or all may be missing. */
     StoreSet open(ArchiveSettings settings) throws FsException, IOException {
         return open(settings, OPEN_NANOS);
-    }
-
-    /** Opens the stores like {@link #open(ArchiveSettings)}, but waits longer for a slow one. */
-    StoreSet openAll(ArchiveSettings settings) throws FsException, IOException {
-        return open(settings, OPEN_ALL_NANOS);
     }
 
     private StoreSet open(ArchiveSettings settings, long timeoutNanos) throws FsException, IOException {

@@ -49,8 +49,8 @@ public final class CommittedCatalog implements AutoCloseable {
     private static final int IO_THREADS = 4;
 
     /**
-     * Of the cache for {@code fs_root}, which is read in the order of its keys. Log trees have their own of twice that
-     * size, so that those blocks that are used again soon stay while {@code fs_root} is read.
+     * The size of the cache for {@code fs_root}, which is read in the order of its keys. Log trees have a cache of
+     * twice that size, so that those blocks that are used again soon stay while {@code fs_root} is read.
      */
     private static final long CACHE_BYTES = 16L << 20;
 
@@ -104,7 +104,7 @@ public final class CommittedCatalog implements AutoCloseable {
     /**
      * With other limits.
      *
-     * @param cacheBytes as {@link #CACHE_BYTES}
+     * @param cacheBytes replaces {@link #CACHE_BYTES}
      */
     CommittedCatalog(Host host, BlockDevice meta, long cacheBytes, int batch, int commits, int mostRuns)
             throws FsException {

@@ -119,8 +119,8 @@ final class EndedNames {
     }
 
     /**
-     * Most inodes are the same in all states, so only the directories of the latest one are read, unless it is due
-     * itself.
+     * Begins with the latest state of a history. It reads only the directories, since most inodes are the same in all
+     * states. A state that is due is read whole, because all its inodes end with it.
      */
     private void beginHistory(CatalogState latest, List<Segment> own, boolean isDue) throws FsException, IOException {
         later = new InodeSet();
@@ -137,7 +137,9 @@ final class EndedNames {
         if (unchanged.contains(ino)) {
             unchanged.remove(ino);
             CatalogInode kept = inodes.inLater(ino);
-            boolean _ = kept != null && addForm(ino, kept);
+            if (kept != null) {
+                boolean _ = addForm(ino, kept);
+            }
         }
         if (addForm(ino, inode)) {
             ended.add(ino);

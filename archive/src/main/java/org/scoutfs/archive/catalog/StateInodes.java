@@ -73,8 +73,8 @@ final class StateInodes {
     }
 
     /**
-     * Returns an inode as the last state has it that was read to its end. What has just differed is in its newest
-     * segments.
+     * Returns an inode from the later state, with which the present one is compared. This is cheap for an inode that
+     * has just differed, since its segment was just read.
      */
     @Nullable
     CatalogInode inLater(long ino) throws FsException, IOException {

@@ -215,7 +215,7 @@ final class FileNeeds implements AutoCloseable {
 
     private String readAllFiles() throws FsException, IOException {
         try {
-            new NeedReader(survey.resolver(), run.host().clock(), need -> ofAllFiles.add(need.brief()))
+            NeedReader.brief(survey.resolver(), run.host().clock(), ofAllFiles::add)
                     .readFiles(new ArchiveContext(volume, StoreSet.of(List.of(store), run.host()), report.log()));
         } catch (FsException e) {
             if (!volume.isAlive()) {

@@ -186,7 +186,10 @@ public record ArchiveRecord(
         return records;
     }
 
-    /** A pass over a catalog sees each record once, and would only fill the cache of {@link #parse}. */
+    /**
+     * Parses a record if it belongs to one of some stores. It bypasses the cache, since a pass over a catalog sees each
+     * record once.
+     */
     private static @Nullable ArchiveRecord parseIfOf(String text, LongPredicate stores) {
         try {
             return stores.test(HexFormat.fromHexDigitsToLong(word(text, "store="))) ? parseWords(text) : null;

@@ -71,7 +71,7 @@ public final class BatchCopies {
         for (FileStatus file : staging.files().read(batch.inos())) {
             if (file.needsCopyIn(store)
                     && Objects.equals(versions.get(file.ino()), file.facts().version())) {
-                records.expect(file.facts());
+                records.expect(file);
                 due.add(StoreWriter.Item.of(
                         file, true, SumCheck.of(file.facts()).isGiven(), staging.stores()));
             }

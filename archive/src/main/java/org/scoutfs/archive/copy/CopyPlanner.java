@@ -160,7 +160,7 @@ final class CopyPlanner {
             // A file that is being written is due soon after its writer has closed it.
             return Result.waiting(written ? Math.min(verdict.waitNanos(), WRITTEN_NANOS) : verdict.waitNanos());
         }
-        records.expect(file.facts());
+        records.expect(file);
         StoreWriter.Item item = StoreWriter.Item.of(file, !verdict.overdue(), sum.isGiven(), stores);
         plan.due.add(files.isDecayed(file.ino(), state.version()) ? item.fromElsewhere() : item);
         // A file that never settles makes no room: it is copied again and again, and never released.

@@ -16,21 +16,28 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Result.Written;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.review.FileReview;
+import org.scoutfs.archive.rules.Rule;
+import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.stores.StoreSet;
 import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
 /**
- * Sets the records of new copies in one store on their files. It sets many with one call if the mount supports that.
+ * Sets the records of new copies in one store on their files, with the marks that follow from them. It sets many with
+ * one call if the mount supports that.
  *
  * <p>A record is set only if the file still has the record that it had when its copy was planned. This process may have
  * hung for days since. Meanwhile another host may have copied, checked and released the file, and prune may have
@@ -43,6 +50,7 @@ final class Records {
     private static final long RECENT_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final Volume volume;
+    private final StoreSet stores;
     private final ArchiveStore store;
     private final FileResults files;
     private final ExecutorService threads;
@@ -51,12 +59,13 @@ final class Records {
 
     private final Map<Long, Planned> planned = new ConcurrentHashMap<>();
 
-    /** The attributes that a file had when its copy was planned, and the time of that. */
+    /** The attributes and the rule that a file had when its copy was planned, and the time of that. */
     private record Planned(
-            @Nullable String record, @Nullable String interim, long nanos) {}
+            @Nullable String record, @Nullable String interim, Rule rule, long nanos) {}
 
     Records(ArchiveContext context, ArchiveStore store, FileResults files, ExecutorService threads) {
         this.volume = context.volume();
+        this.stores = context.stores();
         this.store = store;
         this.files = files;
         this.threads = threads;
@@ -65,12 +74,13 @@ final class Records {
     }
 
     /** Notes the present records of a file that is about to be copied. */
-    void expect(FileFacts file) {
+    void expect(FileStatus file) {
         planned.put(
                 file.ino(),
                 new Planned(
-                        file.attribute(store.recordName()),
-                        file.attribute(ArchiveRecord.interimName(store)),
+                        file.facts().attribute(store.recordName()),
+                        file.facts().attribute(ArchiveRecord.interimName(store)),
+                        file.rule(),
                         clock.nanoTime()));
     }
 
@@ -139,18 +149,37 @@ final class Records {
         Map<Long, SumCheck> sums =
                 SumCheck.of(volume, copies.stream().map(Written::ino).toList());
         List<RecordChange> changes = new ArrayList<>();
+        List<AttributeChange> marks = new ArrayList<>();
         for (Written copy : copies) {
             SumCheck sum = sums.get(copy.ino());
             Planned before = planned.get(copy.ino());
-            if (before != null
-                    && sum != null
-                    && sum.accepts(record(copy, sum))
-                    && !sum.contradictsOtherStores(record(copy, sum))) {
-                changes.add(record(copy, sum)
-                        .replacing(before.record, store, copy.state().version()));
+            if (before == null || sum == null) {
+                continue;
+            }
+            ArchiveRecord record = record(copy, sum);
+            if (sum.accepts(record) && !sum.contradictsOtherStores(record)) {
+                RecordChange change =
+                        record.replacing(before.record, store, copy.state().version());
+                changes.add(change);
+                marks.addAll(marks(sum.facts(), before.rule, change));
             }
         }
-        return changes.isEmpty() ? Set.of() : volume.replaceRecords(changes);
+        Set<Long> recorded = changes.isEmpty() ? Set.of() : volume.replaceRecords(changes);
+        marks.removeIf(mark -> !recorded.contains(mark.ino()));
+        if (!marks.isEmpty()) {
+            // The review sets a mark that fails here, or reports why it cannot.
+            Objects.requireNonNull(volume.indexes()).change(marks, (_, _) -> {});
+        }
+        return recorded;
+    }
+
+    private List<AttributeChange> marks(@Nullable FileFacts file, Rule rule, RecordChange record) {
+        return file == null
+                ? List.of()
+                : FileReview.afterCopy(
+                        new RuledFile(file.with(record.name(), record.value()), rule),
+                        stores.all(),
+                        clock.wallTime().seconds());
     }
 
     private ArchiveRecord record(Written copy, SumCheck sum) {

@@ -65,6 +65,12 @@ final class SumCheck {
         return checks;
     }
 
+    /** Returns the facts that were read; null on a volume of format version 1. */
+    @Nullable
+    FileFacts facts() {
+        return file;
+    }
+
     /** Whether the user has given a valid sum to compare with. */
     boolean isGiven() {
         return GivenSum.isSum(given);

@@ -19,7 +19,7 @@ import org.scoutfs.format.IndexMark.Kind;
 import org.scoutfs.format.Marks;
 
 /** Computes the changes that bring the marks of one regular file up to date. There are none if the marks are right. */
-final class FileReview {
+public final class FileReview {
     /**
      * The name of the mark that says that a stage request was already set for the file's {@link GatewayFlags#STAGING}
      * flag, by which the S3 gateway asks for staging.
@@ -69,13 +69,30 @@ final class FileReview {
      * @param currentSeconds see {@link ReviewPosition#currentSeconds}
      */
     List<AttributeChange> changes(List<ArchiveStore> stores, long currentSeconds) {
-        replace(facts.marks(Kind.ONLINE), isCandidate() ? List.of(onlineMark(stores, currentSeconds)) : List.of());
-        replace(facts.marks(Kind.EXCLUDED), exclusions());
+        followRecords(stores, currentSeconds);
         changes.addAll(ContentSums.offline(facts, facts.stat().offlineBlocks()));
         changes.addAll(ContentSums.excluded(facts, isInNoStore() ? facts.stat().onlineBlocks() : 0));
         followGateway();
         stagePinned();
         return changes;
+    }
+
+    /**
+     * Returns the changes of marks that a new record causes. Whoever sets the record also makes these, so that the file
+     * changes once, and the catalog reads it once. The review corrects them if the file or its rule has changed
+     * meanwhile.
+     *
+     * @param file has the new record already
+     */
+    public static List<AttributeChange> afterCopy(RuledFile file, List<ArchiveStore> stores, long now) {
+        FileReview review = new FileReview(file, now);
+        review.followRecords(stores, 0);
+        return review.changes;
+    }
+
+    private void followRecords(List<ArchiveStore> stores, long currentSeconds) {
+        replace(facts.marks(Kind.ONLINE), isCandidate() ? List.of(onlineMark(stores, currentSeconds)) : List.of());
+        replace(facts.marks(Kind.EXCLUDED), exclusions());
     }
 
     /**

@@ -249,7 +249,8 @@ public final class Reviewer {
         }
         List<AttributeChange> changes = new ArrayList<>(moved.changes(batch, dependent, now));
         changes.addAll(ofFiles);
-        hasMarked |= !changes.isEmpty();
+        // The archiver sets marks, too.
+        hasMarked |= !changes.isEmpty() || !dependent.isEmpty();
         due += changes.stream().filter(Reviewer::makesDue).count();
         indexes.change(changes, book::reportFailure);
     }

@@ -201,7 +201,7 @@ final class UndeleteCommand extends RestoringCommand {
         int names = into == null ? path.namesBelowExisting() : 1;
         EarlierFile top = found.way().get(found.way().size() - names);
         Path name = path.path().getName(path.path().getNameCount() - names);
-        long files = restore(
+        restore(
                 new AskedFiles(agent, found, mark),
                 top.ino(),
                 into == null ? NameText.of(path.existing()) : into,
@@ -211,14 +211,14 @@ final class UndeleteCommand extends RestoringCommand {
         if (directory && !isStopped() && !hasFailed(Errno.EDQUOT) && !hasFailed(Errno.EIO)) {
             finish(target, !existed);
         }
-        if (directory && at == null && (existed || files == 0) && !isStopped()) {
+        if (directory && at == null && !isStopped()) {
             reportEarlierFiles(path, found.state(), questions);
         }
     }
 
     /**
-     * Points out files that were removed from a directory before the restored state. After {@code rm dir/*}, the
-     * directory's last state is empty, and the user wants an earlier one.
+     * Points out files that were removed from a directory before the restored state. After {@code rm dir/*}, or an
+     * {@code rm -r} that took several states, the directory's last state lacks them.
      */
     private void reportEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
         LongSummaryStatistics times = new LongSummaryStatistics();

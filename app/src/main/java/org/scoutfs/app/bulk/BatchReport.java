@@ -71,11 +71,6 @@ final class BatchReport implements Row {
         return failedBatches;
     }
 
-    /** Returns how many files were made. Directories do not count. */
-    synchronized long files() {
-        return copied;
-    }
-
     /** Whether no name was made or found unchanged. */
     synchronized boolean isEmpty() {
         return copied + same + directories == 0;

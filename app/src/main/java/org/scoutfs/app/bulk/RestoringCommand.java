@@ -34,11 +34,11 @@ public abstract class RestoringCommand extends BulkCommand {
     }
 
     /**
-     * Returns how many files it has made.
+     * Restores one file or directory, and reports the result.
      *
      * @param name of the copy; empty if the directory itself gets the entries
      */
-    protected final long restore(EarlierFiles files, long ino, String into, byte[] name, boolean force, HostClock clock)
+    protected final void restore(EarlierFiles files, long ino, String into, byte[] name, boolean force, HostClock clock)
             throws FsException {
         String path = name.length == 0 ? into : into + "/" + ByteText.decode(name);
         long keptBefore = kept;
@@ -61,7 +61,6 @@ public abstract class RestoringCommand extends BulkCommand {
                 to.unsigned("kept", kept - keptBefore);
             }
         });
-        return made.files();
     }
 
     /** Prints a result. */

@@ -52,8 +52,9 @@ class UserHistoryIT {
         shell(ALICE, """
             cd shared; mkdir -p tree/sub tree/many deep/a/b resumed covered ../outside/moved
             mkdir -p emptied/sub fixed again; echo a > emptied/a; echo b > emptied/sub/b; echo m > emptied/moved
-            echo f > fixed/f; chmod 555 fixed; echo old > again/old; mkdir lots; (cd lots; seq 3000 | xargs touch)
+            echo f > fixed/f; chmod 555 fixed; echo old > again/old; mkdir lots halfway; (cd lots; seq 3000 | xargs touch)
             echo hers > file; echo one > deep/a/b/one; echo two > deep/a/b/two; chmod 700 deep/a
+            touch halfway/first halfway/last
             echo 1 > resumed/1; echo 2 > resumed/2; echo x > covered/f; echo x > ../outside/moved/f
             cd tree; head -c 9000000 /dev/urandom > large; truncate -s 64M ../sparse
             echo end >> ../sparse; echo small > sub/small; ln sub/small again; ln -s /nowhere link; mkfifo fifo
@@ -66,12 +67,14 @@ class UserHistoryIT {
                 "",
                 "cd shared; rm -r ../closed/d/f tree deep file sparse covered/f ../outside/moved/f; mv"
                         + " ../outside/moved ../jail");
-        shell("", "cd shared; mv emptied/moved .; rm -r emptied/* fixed again lots/*");
+        shell("", "cd shared; mv emptied/moved .; rm -r emptied/* fixed again lots/* halfway/first");
         shell(ALICE, "mkdir shared/again");
         // as a run that was killed leaves it; the next state is of a later second
         long first = Instant.now().getEpochSecond();
         shell(ALICE, "cd shared/resumed; rm 2; setfattr -n user.scoutfs.undelete -v %d .".formatted(first));
         await().until(() -> Instant.now().getEpochSecond() > first);
+        agent.succeed(SECONDS, "run", "--once");
+        shell("", "rm -r shared/halfway");
         agent.succeed(SECONDS, "run", "--once");
         withoutAgent = run(ALICE, "scoutfs log shared/file").output();
         agent.start("--stage-only");
@@ -229,6 +232,15 @@ class UserHistoryIT {
         String option = told.substring(told.indexOf("--at")).strip();
         assertThat(shell(ALICE, "scoutfs undelete shared/emptied " + option + "; scoutfs deleted shared/emptied"))
                 .contains("no deleted file of yours");
+    }
+
+    @Test
+    void aDirectoryWhoseRemovalTookTwoStatesSaysWhatItLacks() throws Exception {
+        String output = shell(ALICE, "scoutfs undelete shared/halfway");
+        assertThat(output).contains("1 name was removed from 'shared/halfway' earlier");
+        String option = output.substring(output.indexOf("--at")).strip();
+        assertThat(shell(ALICE, "scoutfs undelete shared/halfway " + option + "; ls shared/halfway"))
+                .endsWith("first\nlast\n");
     }
 
     @Test

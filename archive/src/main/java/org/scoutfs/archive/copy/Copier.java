@@ -13,6 +13,7 @@ import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PartSource;
+import org.scoutfs.archive.store.SharedSums;
 import org.scoutfs.archive.stores.CopyReader;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -30,6 +31,7 @@ public final class Copier {
 
     private final ArchiveStore store;
     private final BooleanSupplier stop;
+    private final SharedSums sums;
 
     /**
      * A finished copy: its location in the store, and its sum.
@@ -44,8 +46,14 @@ public final class Copier {
      * @param stop when it returns true, running copies end without a result
      */
     public Copier(ArchiveStore store, BooleanSupplier stop) {
+        this(store, stop, new SharedSums());
+    }
+
+    /** Creates a copier that shares the sums of files with the copiers of other stores. */
+    Copier(ArchiveStore store, BooleanSupplier stop, SharedSums sums) {
         this.store = store;
         this.stop = stop;
+        this.sums = sums;
     }
 
     /**
@@ -70,12 +78,18 @@ public final class Copier {
      */
     public @Nullable Copied copy(FileVersion as, VolumeFile file, boolean unchanged, boolean given)
             throws IOException, FsException {
+        // Up to one part, the sum costs nothing. A file that changes may give each store other bytes.
+        return copy(as, file, unchanged, given, unchanged && as.size() > PART ? sums : new SharedSums());
+    }
+
+    private @Nullable Copied copy(FileVersion as, VolumeFile file, boolean unchanged, boolean given, SharedSums shared)
+            throws IOException, FsException {
         long size = as.size();
         boolean summed = ContentsSum.isAffordable(size, as.holeBytes(), given);
         try (Arena arena = Arena.ofConfined();
                 ObjectWriter writer = store.write(withStoredBytes(as, file))) {
             if (summed) {
-                writer.beginSum();
+                writer.beginSum(shared);
             }
             MemorySegment buffer = arena.allocate(VolumeFile.wholeBlocks(Math.min(PART, size)), VolumeFile.BLOCK);
             for (long at = 0; at < size; ) {
@@ -97,10 +111,16 @@ public final class Copier {
             }
             // Check for a change before the object gets its name, so that most changes leave nothing in the store.
             VolumeFile.State now = file.state();
-            return (unchanged ? now.version() == as.version() : now.size() >= size)
-                    ? new Copied(writer.finish(), writer.sha256())
-                    : null;
+            if (unchanged ? now.version() != as.version() : now.size() < size) {
+                return null;
+            }
+            String sum = writer.sha256();
+            if (!summed || !sum.isEmpty()) {
+                return new Copied(writer.finish(), sum);
+            }
         }
+        // Another copy has read other bytes. The records can only be compared if each has its own sum.
+        return copy(as, file, unchanged, given, new SharedSums());
     }
 
     /**

@@ -49,22 +49,12 @@ public final class ContentsSum {
         bytes += count;
     }
 
-    /** Adds a part, and returns the SHA-256 of that part alone. The first part is hashed only once for both sums. */
-    byte[] addAndDigest(MemorySegment part) {
-        boolean first = bytes == 0;
-        add(part);
-        return first ? currentDigest() : Digests.of(part);
-    }
-
-    private byte[] currentDigest() {
-        try {
-            return ((MessageDigest) digest.clone()).digest();
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's SHA-256 cannot be cloned", e);
-        }
+    /** Returns the SHA-256 of the bytes added so far. */
+    byte[] digest() {
+        return Digests.soFar(digest);
     }
 
     public String text() {
-        return Digests.hex(currentDigest());
+        return Digests.hex(digest());
     }
 }

@@ -30,6 +30,15 @@ public final class Digests {
         return digest.digest();
     }
 
+    /** Returns the digest of what was added so far. More can be added afterwards. */
+    static byte[] soFar(MessageDigest digest) {
+        try {
+            return ((MessageDigest) digest.clone()).digest();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("the JDK's SHA-256 cannot be cloned", e);
+        }
+    }
+
     /** Returns the digest of a whole part of zeros. */
     static byte[] ofZeros() {
         return ZEROS.clone();

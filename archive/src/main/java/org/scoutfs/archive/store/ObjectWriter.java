@@ -25,7 +25,7 @@ public final class ObjectWriter implements AutoCloseable {
     private long written;
 
     private boolean ended;
-    private @Nullable ContentsSum sum;
+    private SharedSums.@Nullable Share sum;
 
     ObjectWriter(FileVersion file, Form form, ObjectTarget target, Reserve reserve) {
         this.file = file;
@@ -36,11 +36,19 @@ public final class ObjectWriter implements AutoCloseable {
 
     /** Makes the writer also compute the file's {@link ContentsSum}. Call it before the first part is added. */
     public void beginSum() {
-        assert size == 0 : "a sum begins after " + size + " bytes";
-        sum = new ContentsSum();
+        beginSum(new SharedSums());
     }
 
-    /** Returns the SHA-256 of the contents added so far; empty if {@link #beginSum} was not called. */
+    /** Like {@link #beginSum()}, but shares the work with the file's copies in other stores. */
+    public void beginSum(SharedSums sums) {
+        assert size == 0 : "a sum begins after " + size + " bytes";
+        sum = sums.join(file);
+    }
+
+    /**
+     * Returns the SHA-256 of the contents added so far. It is empty if {@link #beginSum} was not called, or if a copy
+     * that shares the sum has read other bytes.
+     */
     public String sha256() {
         return sum == null ? "" : sum.text();
     }
@@ -62,7 +70,10 @@ public final class ObjectWriter implements AutoCloseable {
         if (form != Form.FULL) {
             table.writeBytes(number(size / ArchiveStore.PART_BYTES));
         }
-        table.writeBytes(sum == null ? Digests.of(part) : sum.addAndDigest(part));
+        if (zero && sum != null) {
+            sum.addZeros(bytes);
+        }
+        table.writeBytes(zero || sum == null ? Digests.of(part) : sum.add(part));
         if (form == Form.BLOCKS) {
             writeBlocks(part);
             table.writeBytes(number(written));

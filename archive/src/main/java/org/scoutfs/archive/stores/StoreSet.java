@@ -25,6 +25,7 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.SharedSums;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.StoreLink;
@@ -54,6 +55,7 @@ public final class StoreSet implements AutoCloseable {
     private final Host host;
     private final Map<Long, StoreHealth> health = new HashMap<>();
     private final Map<Long, Inheritance> inherited = new LinkedHashMap<>();
+    private final SharedSums sums = new SharedSums();
 
     /**
      * A store that could not be opened.
@@ -242,6 +244,11 @@ public final class StoreSet implements AutoCloseable {
 
     public Host host() {
         return host;
+    }
+
+    /** Returns the sums of the files that are being copied into these stores. */
+    public SharedSums sums() {
+        return sums;
     }
 
     /**

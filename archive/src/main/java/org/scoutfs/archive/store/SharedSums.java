@@ -1,0 +1,120 @@
+package org.scoutfs.archive.store;
+
+import java.lang.foreign.MemorySegment;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
+/**
+ * Computes the {@link ContentsSum} of a file once for its copies in all stores. The copy that comes to a part first
+ * adds it to the sum, so no copy waits for another store. This optimization saves each further store one of its two
+ * passes of SHA-256 ({@code bench/run transfers two-stores}). Thread-safe.
+ *
+ * <p>Each copy reads the file itself, and the data device may give them different bytes. So a copy gets the sum only if
+ * the digests of its own parts are those of the parts that were added.
+ */
+public final class SharedSums {
+    /** A store that is more files behind than this computes its own sums. Each takes about a kilobyte. */
+    private static final int MAX_FILES = 2048;
+
+    private final SequencedMap<Key, Sum> recent = new LinkedHashMap<>();
+
+    private record Key(long ino, long version, long size) {}
+
+    /** Returns the share of one copy in the sum of a file. */
+    synchronized Share join(FileVersion file) {
+        Key key = new Key(file.ino(), file.version(), file.size());
+        Sum sum = recent.computeIfAbsent(key, _ -> new Sum());
+        if (recent.size() > MAX_FILES) {
+            recent.pollFirstEntry();
+        }
+        return new Share(key, sum);
+    }
+
+    private synchronized void forget(Key key, Sum sum) {
+        recent.remove(key, sum);
+    }
+
+    /** The sum of the parts that any copy has added so far. */
+    private static final class Sum {
+        private final ContentsSum contents = new ContentsSum();
+        private final MessageDigest parts = Digests.sha256();
+
+        /** The end of what was added, or is being added. A copy that is behind this needs no lock. */
+        private volatile long end;
+
+        /** Adds a part unless it was added, and returns its digest. */
+        byte[] add(long offset, MemorySegment part) {
+            byte[] digest = offset == 0 ? null : Digests.of(part);
+            if (offset == end) {
+                synchronized (this) {
+                    if (offset == end) {
+                        end += part.byteSize();
+                        contents.add(part);
+                        // The sum of the first part is also its digest.
+                        digest = digest == null ? contents.digest() : digest;
+                        identify(parts, offset, digest);
+                    }
+                }
+            }
+            return digest == null ? Digests.of(part) : digest;
+        }
+
+        void addZerosUntil(long offset) {
+            if (offset > end) {
+                synchronized (this) {
+                    end = Math.max(end, offset);
+                    contents.addZeros(end - contents.bytes());
+                }
+            }
+        }
+
+        synchronized String textIfOf(long size, MessageDigest ownParts) {
+            return size == end && Arrays.equals(Digests.soFar(parts), Digests.soFar(ownParts)) ? contents.text() : "";
+        }
+    }
+
+    private static void identify(MessageDigest parts, long offset, byte[] digest) {
+        parts.update(ObjectWriter.number(offset));
+        parts.update(digest);
+    }
+
+    /** What one copy adds to the sum, in the order of the file. Not thread-safe. */
+    final class Share {
+        private final Key key;
+        private final Sum sum;
+        private final MessageDigest parts = Digests.sha256();
+        private long size;
+
+        private Share(Key key, Sum sum) {
+            this.key = key;
+            this.sum = sum;
+        }
+
+        /** Adds a part that is not all zeros, and returns its digest. */
+        byte[] add(MemorySegment part) {
+            byte[] digest = sum.add(size, part);
+            identify(parts, size, digest);
+            size += part.byteSize();
+            return digest;
+        }
+
+        void addZeros(long count) {
+            size += count;
+            sum.addZerosUntil(size);
+        }
+
+        /**
+         * Returns the sum of this copy's bytes. Empty if another copy has read other bytes; the next one then starts
+         * over.
+         */
+        String text() {
+            String text = sum.textIfOf(size, parts);
+            if (text.isEmpty()) {
+                forget(key, sum);
+            }
+            return text;
+        }
+    }
+}

@@ -10,7 +10,6 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
@@ -39,6 +38,11 @@ public final class CatalogPruner {
 
     /** The states that a dry run would thin out without removing them. */
     private final Set<CatalogState> wouldThin = new HashSet<>();
+
+    /** The kept states that were read, and their segments. A state never changes, so it is not read again. */
+    private final Set<CatalogState> known = new HashSet<>();
+
+    private final Set<String> named = new HashSet<>();
 
     private @Nullable Thinning thinning;
     private @Nullable IOException thinningFailure;
@@ -253,7 +257,7 @@ public final class CatalogPruner {
                 states.segmentsAhead(whole.stream().map(Retention.Stored::state).toList(), readers)) {
             for (int i = 0; i < whole.size(); i++) {
                 reading[0] = whole.get(i).state();
-                List<Segment> own = read.get(i);
+                List<Segment> own = remember(reading[0], read.get(i));
                 if (latest == null) {
                     InodeSet existing = new InodeSet();
                     inodes.readAll(reading[0], own, existing);
@@ -266,7 +270,7 @@ public final class CatalogPruner {
             try (OrderedRequests<CatalogState, List<Segment>> readThinned = ended.ahead(thinned)) {
                 for (int i = 0; i < thinned.size(); i++) {
                     reading[0] = thinned.get(i);
-                    ended.forEachInode(reading[0], readThinned.get(i), visitor);
+                    ended.forEachInode(reading[0], remember(reading[0], readThinned.get(i)), visitor);
                 }
             }
             if (thinning != null && !wouldThin.isEmpty()) {
@@ -284,6 +288,12 @@ public final class CatalogPruner {
         }
     }
 
+    private List<Segment> remember(CatalogState state, List<Segment> own) {
+        known.add(state);
+        own.forEach(segment -> named.add(segment.name()));
+        return own;
+    }
+
     /**
      * Removes the segments that no kept state refers to and that are older than a day. Removes none if a kept state
      * cannot be read.
@@ -296,11 +306,10 @@ public final class CatalogPruner {
         List<CatalogState> staying = new ArrayList<>(wouldThin);
         kept().forEach(one -> staying.add(one.state()));
         staying.addAll(keptThinned());
-        Set<String> named;
+        staying.removeIf(known::contains);
         try {
-            named = Stream.concat(unfinished.stream(), states.segmentsOf(staying).stream())
-                    .map(Segment::name)
-                    .collect(Collectors.toSet());
+            Stream.concat(unfinished.stream(), states.segmentsOf(staying).stream())
+                    .forEach(segment -> named.add(segment.name()));
         } catch (ObjectException e) {
             return new Pruned(List.copyOf(removed), List.of(), 0);
         }

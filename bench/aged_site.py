@@ -22,7 +22,6 @@ SCOUTFS = os.environ["SCOUTFS"]
 PORT = 9000
 ENDPOINT = ("--endpoint", f"http://127.0.0.1:{PORT}")
 RULE = '[[rule]]\nname = "one"\npath = "/one"\nstores = ["{store}"]\n'
-# The second agent of a site reads all files again, since the first one has marked them.
 TIMEOUT_SECONDS = 1800
 os.environ.update(AWS_ACCESS_KEY_ID="bench", AWS_SECRET_ACCESS_KEY="benchbench", AWS_REGION="us-east-1", AWS_EC2_METADATA_DISABLED="true")
 

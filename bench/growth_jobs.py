@@ -149,11 +149,14 @@ def disasters(site: Site) -> None:
     with job(site, "restore"):
         site.wait(site.start("archive", "restore", "--store", site.place("a"), *ENDPOINT, meta, data), 3)
     site.mount_on(meta, data)
-    with contextlib.ExitStack() as agent, job(site, "first agent after a restore, to a new file"):
-        agent.enter_context(site.running_agent())
-        site.add_file("busy", folder="tables/")
-    with job(site, "first agent after a restore, the rest"):
-        site.archive("run", "--once")
+    with contextlib.ExitStack() as agent:
+        with job(site, "first agent after a restore, to a new file"):
+            agent.enter_context(site.running_agent())
+            site.add_file("busy", folder="tables/")
+        with job(site, "first agent after a restore, the rest"):
+            # While it ends, the agent of a small site finishes its catalog.
+            agent.close()
+            site.archive("run", "--once")
     with job(site, "new rules and one release"):
         site.set_rule("a")
         site.archive("run", "--once", "--release-after=0s")

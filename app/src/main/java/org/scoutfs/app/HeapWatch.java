@@ -15,9 +15,6 @@ final class HeapWatch {
      */
     private static final long MIN_GARBAGE_BYTES = 128L << 20;
 
-    /** A collection takes longer with more live objects, so a larger heap waits for more garbage. */
-    private static final long USUAL_GARBAGE_BYTES = 160L << 20;
-
     /** An agent takes hours to gather that much in the old generation, and would seem to leak all the while. */
     static final long MAX_POLLS = 5 * 60_000 / POLL_MS;
 
@@ -51,7 +48,8 @@ final class HeapWatch {
 
     void poll() {
         polls++;
-        long garbageBytes = Math.max(Math.clamp(liveBytes, MIN_GARBAGE_BYTES, USUAL_GARBAGE_BYTES), liveBytes / 2);
+        // A collection takes longer with more live objects, so a large heap waits for more garbage.
+        long garbageBytes = Math.max(MIN_GARBAGE_BYTES, liveBytes / 2);
         if (polls == MAX_POLLS || usedBytes.getAsLong() > liveBytes + garbageBytes) {
             polls = 0;
             collect.run();

@@ -12,7 +12,7 @@ class HeapWatchTest {
     private static final long MIB = 1 << 20;
 
     @ParameterizedTest
-    @CsvSource({"100, 228, 70", "200, 360, 60", "4000, 6016, 6"})
+    @CsvSource({"100, 228, 70", "200, 328, 70", "4000, 6016, 6"})
     void garbageIsBoundedAndALargeHeapIsCollectedSeldom(long liveMib, long maxMib, int maxCollections) {
         AtomicLong usedMib = new AtomicLong(liveMib);
         AtomicInteger collections = new AtomicInteger();

@@ -306,6 +306,7 @@ final class CatalogWork implements AutoCloseable {
         public CommittedCatalog.Progress readRest(long seq, long firstIno, CatalogSource.Visitor visitor)
                 throws FsException, IOException {
             reading = new JobProgress(log, clock);
+            unsaved.expectWholeVolume();
             try {
                 return opened.readRest(seq, firstIno, watched(visitor));
             } finally {

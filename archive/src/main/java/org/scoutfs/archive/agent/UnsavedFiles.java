@@ -30,6 +30,9 @@ final class UnsavedFiles {
     private static final int MAX_FILES = 10_000;
     private static final long MAX_BYTES = 32 << 20;
 
+    /** The limit while a whole volume is read. Nearly all its names are quiet, and the next state has the busy ones again. */
+    private static final long MAX_BYTES_OF_WHOLE_VOLUME = 2 << 20;
+
     private final ArchiveStore store;
     private final BusyNames names;
     private final Set<Long> watched;
@@ -43,11 +46,17 @@ final class UnsavedFiles {
 
     private final Set<CatalogRecord> entries = new TreeSet<>(CatalogRecord.ORDER);
     private long bytes;
+    private long maxBytes = MAX_BYTES;
 
     UnsavedFiles(ArchiveStore store, BusyNames names) {
         this.store = store;
         this.names = names;
         this.watched = names.watched();
+    }
+
+    /** Announces that the records of all inodes follow, and not only those that have changed. */
+    void expectWholeVolume() {
+        maxBytes = MAX_BYTES_OF_WHOLE_VOLUME;
     }
 
     /** Examines one catalog record. A later catalog record for the same inode or entries replaces an earlier one. */
@@ -63,7 +72,7 @@ final class UnsavedFiles {
     }
 
     private boolean fits(CatalogRecord record) {
-        if (bytes >= MAX_BYTES) {
+        if (bytes >= maxBytes) {
             return false;
         }
         bytes += record.value().length;

@@ -4,7 +4,6 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * The metadata key for the MD5 of an object that was written with one request. Not all servers return a checksum of
      * their own.
      */
-    private static final String DIGEST = "md5";
+    static final String DIGEST = "md5";
 
     /**
      * A whole object as the server returned it.
@@ -81,12 +80,13 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * @return the object's ETag
      */
     String put(String object, byte[] bytes, int length, Consumer<PutObjectRequest.Builder> more) throws IOException {
-        Md5 digest = Md5.of(bytes, length);
-        PutObjectRequest.Builder request = PutObjectRequest.builder()
-                .bucket(bucket())
-                .key(key(object))
-                .contentMD5(digest.base64())
-                .metadata(Map.of(DIGEST, digest.hex()));
+        return put(object, bytes, length, BodySum.MD5, more);
+    }
+
+    String put(String object, byte[] bytes, int length, BodySum sum, Consumer<PutObjectRequest.Builder> more)
+            throws IOException {
+        PutObjectRequest.Builder request =
+                sum.addTo(PutObjectRequest.builder().bucket(bucket()).key(key(object)), bytes, length);
         more.accept(request);
         PutObjectRequest built = request.build();
         return requests.send(

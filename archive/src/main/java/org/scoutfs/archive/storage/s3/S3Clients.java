@@ -111,7 +111,7 @@ final class S3Clients {
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
                 .credentialsProvider(credentials(role))
                 .putAuthScheme(new UnsignedBodies())
-                // Send Content-MD5 instead of newer checksums: all servers check it, and some support no other.
+                // The library is to add no checksum but Content-MD5: some servers support no other.
                 .addPlugin(LegacyMd5Plugin.create())
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

@@ -34,6 +34,7 @@ record S3Failure(
             "RequestTimeout",
             "OperationAborted",
             "BadDigest",
+            "XAmzContentChecksumMismatch",
             "IncompleteBody",
             "XAmzContentSHA256Mismatch");
 
@@ -72,6 +73,11 @@ record S3Failure(
 
     boolean isTooLarge() {
         return code.equals("EntityTooLarge") || status == 413;
+    }
+
+    /** Whether the server has found that a body does not match its checksum. The second code is MinIO's. */
+    boolean isWrongChecksum() {
+        return code.equals("BadDigest") || code.equals("XAmzContentChecksumMismatch");
     }
 
     boolean isCertificate() {

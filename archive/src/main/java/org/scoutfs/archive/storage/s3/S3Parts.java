@@ -9,12 +9,14 @@ import software.amazon.awssdk.services.s3.model.CompletedMultipartUpload;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.Part;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /** One multipart upload, either new or resumed from another process. Any thread may send parts. */
 final class S3Parts {
     private final S3Bucket bucket;
     private final String name;
     private final String uploadId;
+    private final BodySum sum;
     private final Map<Integer, Part> existingParts;
     private final Runnable atEnd;
 
@@ -24,10 +26,11 @@ final class S3Parts {
      * @param there the parts that the server already has, by number
      * @param atEnd runs when this instance has finished, removed or left the upload
      */
-    S3Parts(S3Bucket bucket, String name, String uploadId, Map<Integer, Part> there, Runnable atEnd) {
+    S3Parts(S3Bucket bucket, String name, String uploadId, BodySum sum, Map<Integer, Part> there, Runnable atEnd) {
         this.bucket = bucket;
         this.name = name;
         this.uploadId = uploadId;
+        this.sum = sum;
         this.existingParts = there;
         this.atEnd = atEnd;
     }
@@ -38,27 +41,35 @@ final class S3Parts {
             throw new RejectedObjectException(
                     "object " + name + " has grown beyond the size that its upload was started for");
         }
-        Md5 digest = Md5.of(part, length);
+        UploadPartRequest request = request(number, part, length);
         Part same = existingParts.get(number);
-        String etag = same != null && same.size() == length && digest.matchesETag(same.eTag())
-                ? same.eTag()
-                : upload(number, part, length, digest);
-        return CompletedPart.builder().partNumber(number).eTag(etag).build();
+        String etag =
+                same != null && same.size() == length && Md5.of(part, length).matchesETag(same.eTag())
+                        ? same.eTag()
+                        : upload(request, part, length);
+        return CompletedPart.builder()
+                .partNumber(number)
+                .eTag(etag)
+                .checksumCRC32C(request.checksumCRC32C())
+                .build();
     }
 
-    private String upload(int number, byte[] part, int length, Md5 digest) throws IOException {
+    UploadPartRequest request(int number, byte[] part, int length) {
+        return sum.addTo(UploadPartRequest.builder(), part, length)
+                .bucket(bucket.bucket())
+                .key(bucket.key(name))
+                .uploadId(uploadId)
+                .partNumber(number)
+                .build();
+    }
+
+    private String upload(UploadPartRequest request, byte[] part, int length) throws IOException {
         try {
             return bucket.requests()
                     .send(
-                            "write part " + number + " of " + bucket.describe(name),
+                            "write part " + request.partNumber() + " of " + bucket.describe(name),
                             () -> bucket.client()
-                                    .uploadPart(
-                                            request -> request.bucket(bucket.bucket())
-                                                    .key(bucket.key(name))
-                                                    .uploadId(uploadId)
-                                                    .partNumber(number)
-                                                    .contentMD5(digest.base64()),
-                                            S3Bucket.body(part, length))
+                                    .uploadPart(request, S3Bucket.body(part, length))
                                     .eTag());
         } catch (RefusedException e) {
             throw explained(e);

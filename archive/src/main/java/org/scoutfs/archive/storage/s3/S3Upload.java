@@ -30,6 +30,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private final String name;
     private final @Nullable String storageClass;
     private final UnfinishedUploads unfinished;
+    private final CrcProbe checksums;
     private final StoreLink link;
     private final int partBytes;
     private final long expectedBytes;
@@ -50,12 +51,14 @@ final class S3Upload implements ObjectStorage.Upload {
             long expectedBytes,
             @Nullable String storageClass,
             UnfinishedUploads unfinished,
+            CrcProbe checksums,
             StoreLink link)
             throws IOException {
         this.bucket = bucket;
         this.name = name;
         this.storageClass = storageClass;
         this.unfinished = unfinished;
+        this.checksums = checksums;
         this.link = link;
         this.partBytes = PartSizes.of(name, expectedBytes);
         this.expectedBytes = expectedBytes;
@@ -90,7 +93,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private void guarded(Step step) throws IOException {
         failed = true;
         if (parts == null) {
-            parts = unfinished.resumeOrStart(name, storageClass);
+            parts = unfinished.resumeOrStart(name, storageClass, checksums.sumFor(name, filled));
         }
         try {
             step.run(parts);
@@ -144,7 +147,7 @@ final class S3Upload implements ObjectStorage.Upload {
     @Override
     public void finish() throws IOException {
         if (parts == null) {
-            checksum = ETags.normalize(bucket.put(name, part, filled, this::setClass));
+            checksum = ETags.normalize(bucket.put(name, part, filled, checksums.sumFor(name, filled), this::setClass));
         } else {
             guarded(upload -> {
                 sendOnThisThread(upload);

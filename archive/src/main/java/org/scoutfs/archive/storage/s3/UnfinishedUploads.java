@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.HostClock;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.ListPartsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
@@ -41,37 +42,47 @@ final class UnfinishedUploads {
     private record Found(
             String object, MultipartUpload upload, @Nullable Instant serverTime) {}
 
+    /** The parts of an upload, and the checksum that was announced at its start. */
+    private record Listed(List<Part> parts, @Nullable ChecksumAlgorithm announced) {}
+
     UnfinishedUploads(S3Bucket bucket, HostClock clock) {
         this.bucket = bucket;
         this.clock = clock;
         nextPollNanos = clock.nanoTime();
     }
 
-    /** Resumes the latest unfinished upload of an object, or starts a new one. */
-    S3Parts resumeOrStart(String name, @Nullable String storageClass) throws IOException {
+    /** Resumes the latest unfinished upload of an object that has MD5 or the given checksum, or starts a new one. */
+    S3Parts resumeOrStart(String name, @Nullable String storageClass, BodySum sum) throws IOException {
         List<Found> found = list(name);
         found.removeIf(one -> !one.object.equals(name));
         found.sort(Comparator.comparing(
                 (Found one) -> one.upload.initiated(), Comparator.nullsFirst(Comparator.naturalOrder())));
         for (Found one : found.reversed()) {
             String id = one.upload.uploadId();
-            List<Part> there = own.contains(id) ? null : parts(name, id);
-            if (there != null && own.add(id)) {
+            Listed there = own.contains(id) ? null : parts(name, id);
+            if (there != null && (there.announced != BodySum.CRC.announced() || sum == BodySum.CRC) && own.add(id)) {
                 Map<Integer, Part> parts = new HashMap<>();
-                there.forEach(part -> parts.put(part.partNumber(), part));
-                return new S3Parts(bucket, name, id, parts, () -> own.remove(id));
+                there.parts.forEach(part -> parts.put(part.partNumber(), part));
+                BodySum resumed = there.announced == sum.announced() ? sum : BodySum.MD5;
+                return new S3Parts(bucket, name, id, resumed, parts, () -> own.remove(id));
             }
         }
-        String id = bucket.requests()
+        String id = start(bucket, name, storageClass, sum);
+        own.add(id);
+        return new S3Parts(bucket, name, id, sum, Map.of(), () -> own.remove(id));
+    }
+
+    /** Starts an upload, and returns its id. */
+    static String start(S3Bucket bucket, String name, @Nullable String storageClass, BodySum sum) throws IOException {
+        return bucket.requests()
                 .send(
                         "begin the upload of " + bucket.describe(name),
                         () -> bucket.client()
                                 .createMultipartUpload(request -> request.bucket(bucket.bucket())
                                         .key(bucket.key(name))
+                                        .checksumAlgorithm(sum.announced())
                                         .storageClass(storageClass))
                                 .uploadId());
-        own.add(id);
-        return new S3Parts(bucket, name, id, Map.of(), () -> own.remove(id));
     }
 
     /**
@@ -90,10 +101,10 @@ final class UnfinishedUploads {
             if (own.contains(id) || now == null) {
                 continue;
             }
-            List<Part> parts = parts(one.object, id);
-            if (parts != null && isIdle(one.upload, parts, now.minus(MAX_IDLE))) {
+            Listed listed = parts(one.object, id);
+            if (listed != null && isIdle(one.upload, listed.parts, now.minus(MAX_IDLE))) {
                 abort(bucket, one.object, id);
-                freed += parts.stream().mapToLong(Part::size).sum();
+                freed += listed.parts.stream().mapToLong(Part::size).sum();
             }
         }
         nextPollNanos = clock.nanoTime() + POLL_NANOS;
@@ -157,7 +168,7 @@ final class UnfinishedUploads {
      * Returns the parts of an upload. Returns null if it has ended since it was listed, or the server cannot list
      * parts.
      */
-    private @Nullable List<Part> parts(String name, String uploadId) throws IOException {
+    private @Nullable Listed parts(String name, String uploadId) throws IOException {
         try {
             return listedParts(name, uploadId);
         } catch (RefusedException e) {
@@ -168,7 +179,7 @@ final class UnfinishedUploads {
         }
     }
 
-    private List<Part> listedParts(String name, String uploadId) throws IOException {
+    private Listed listedParts(String name, String uploadId) throws IOException {
         List<Part> parts = new ArrayList<>();
         ListPartsResponse page = null;
         do {
@@ -183,7 +194,7 @@ final class UnfinishedUploads {
                                             .partNumberMarker(last == null ? null : last.nextPartNumberMarker())));
             parts.addAll(page.parts());
         } while (Boolean.TRUE.equals(page.isTruncated()));
-        return parts;
+        return new Listed(parts, page.checksumAlgorithm());
     }
 
     /** Removes an unfinished upload. One that is already gone is not an error. */

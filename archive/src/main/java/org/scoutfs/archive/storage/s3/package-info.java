@@ -17,14 +17,14 @@
  *
  * <pre>
  * call              requests
- * put, small create PUT with Content-MD5
+ * put, small create PUT with a checksum; for large contents, first the hourly requests of CrcProbe
  * create            list uploads; list parts, or begin; PUT for each part; finish; HEAD
  * get, read         GET
  * orderRestore      HEAD, POST; none while the order is not due
  * info              HEAD; for contents, GET of one byte unless their class is known to be readable
  * forEach           list, for each 1000 objects; info of the first contents of each class
  * delete            one for each 1000 objects
- * keepsDeleted      GET of the bucket's versioning; without that right, list and HEAD
+ * whyDeleteFrees... GET of the bucket's versioning; without that right, list and HEAD
  * recoveryAdvice    GET of the bucket's versioning
  * durabilityWarning list
  * tryLock           GET; if free, PUT with a condition, and one or two more, which must be refused

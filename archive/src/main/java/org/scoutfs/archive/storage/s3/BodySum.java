@@ -1,0 +1,45 @@
+package org.scoutfs.archive.storage.s3;
+
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
+
+/** The kind of checksum with which the server compares the bytes that it receives. */
+enum BodySum {
+    MD5,
+    CRC;
+
+    /** Returns what an upload in parts must announce at its start; null if it need not announce anything. */
+    @Nullable
+    ChecksumAlgorithm announced() {
+        return this == CRC ? ChecksumAlgorithm.CRC32_C : null;
+    }
+
+    PutObjectRequest.Builder addTo(PutObjectRequest.Builder request, byte[] body, int length) {
+        if (this == CRC) {
+            return request.checksumCRC32C(crc(body, length));
+        }
+        Md5 digest = Md5.of(body, length);
+        return request.contentMD5(digest.base64()).metadata(Map.of(S3Bucket.DIGEST, digest.hex()));
+    }
+
+    UploadPartRequest.Builder addTo(UploadPartRequest.Builder request, byte[] body, int length) {
+        return this == CRC
+                ? request.checksumCRC32C(crc(body, length))
+                : request.contentMD5(Md5.of(body, length).base64());
+    }
+
+    private static String crc(byte[] body, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(body, 0, length);
+        return Base64.getEncoder()
+                .encodeToString(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt((int) crc.getValue())
+                        .array());
+    }
+}

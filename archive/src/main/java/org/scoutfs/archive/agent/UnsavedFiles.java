@@ -30,7 +30,10 @@ final class UnsavedFiles {
     private static final int MAX_FILES = 10_000;
     private static final long MAX_BYTES = 32 << 20;
 
-    /** The limit while a whole volume is read. Nearly all its names are quiet, and the next state has the busy ones again. */
+    /**
+     * The limit while a whole volume is read. Nearly all its names are quiet, and the next state has the busy ones
+     * again.
+     */
     private static final long MAX_BYTES_OF_WHOLE_VOLUME = 2 << 20;
 
     private final ArchiveStore store;

@@ -3,6 +3,7 @@ package org.scoutfs.archive.release;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,7 +59,9 @@ final class EarlyChecks {
             if (batch.size() > 1) {
                 checks.checkSmall(context, check, batch);
             } else {
-                checks.checkOne(context, check, batch.getFirst());
+                try (ComparedParts parts = new ComparedParts(context.volume(), batch.getFirst())) {
+                    checks.checkOne(context, check, batch.getFirst(), parts);
+                }
             }
         } catch (FsException | IOException e) {
             // Ignored: the later check of each file reports the failure.
@@ -75,13 +78,13 @@ final class EarlyChecks {
                 && !context.stores().isPaused(store);
     }
 
-    private void checkOne(ArchiveContext context, CopyCheck check, FileStatus file)
+    private void checkOne(ArchiveContext context, CopyCheck check, FileStatus file, ComparedParts parts)
             throws FsException, IOException, InterruptedException {
         for (ArchiveStore store : context.stores().all()) {
             if (isEarly(context, file, store)) {
                 ArchiveRecord record = Objects.requireNonNull(file.current(store));
-                StoredObject table = check.requireSound(file, store, record, this, null);
-                if (check.firstDifference(file, store, record, this, table) != null || context.isStopped()) {
+                StoredObject table = check.requireSound(file, store, record, this, parts, null);
+                if (check.firstDifference(file, store, record, this, parts, table) != null || context.isStopped()) {
                     return;
                 }
                 sound.add(new Copy(store, record.location()));
@@ -91,6 +94,7 @@ final class EarlyChecks {
     }
 
     private void checkSmall(ArchiveContext context, CopyCheck check, List<FileStatus> files) throws FsException {
+        Map<ObjectName, byte[]> verified = new HashMap<>();
         for (ArchiveStore store : context.stores().all()) {
             List<CopyLocation> locations = files.stream()
                     .filter(file -> isEarly(context, file, store))
@@ -98,7 +102,7 @@ final class EarlyChecks {
                     .toList();
             for (SmallObjects group : SmallObjects.group(locations)) {
                 if (!context.stores().isDown(store) && !context.stores().isPaused(store)) {
-                    checkGroup(context.stores(), check, store, group);
+                    checkGroup(context.stores(), check, store, group, verified);
                 }
             }
         }
@@ -111,14 +115,20 @@ final class EarlyChecks {
             for (ArchiveRecord record : read == null ? List.<ArchiveRecord>of() : file.copies()) {
                 if (!isEqual(record)
                         && Objects.requireNonNull(read).version() == record.version()
-                        && record.object().isOf(MemorySegment.ofArray(read.contents()))) {
+                        && (Arrays.equals(verified.get(record.object()), read.contents())
+                                || record.object().isOf(MemorySegment.ofArray(read.contents())))) {
                     equal.add(record.object());
                 }
             }
         }
     }
 
-    private void checkGroup(StoreSet stores, CopyCheck check, ArchiveStore store, SmallObjects group) {
+    private void checkGroup(
+            StoreSet stores,
+            CopyCheck check,
+            ArchiveStore store,
+            SmallObjects group,
+            Map<ObjectName, byte[]> verified) {
         try {
             // Inspecting the last copy shows that the pack is long enough. A copy that prune has moved is checked
             // alone.
@@ -137,7 +147,10 @@ final class EarlyChecks {
                 }
             }
             for (SmallObjects some : SmallObjects.group(unread)) {
-                stores.call(store, () -> some.read(store)).forEach(one -> sound.add(new Copy(store, one.location())));
+                for (SmallObjects.Contents one : stores.call(store, () -> some.read(store))) {
+                    sound.add(new Copy(store, one.location()));
+                    verified.put(one.location().name(), one.bytes());
+                }
             }
         } catch (IOException e) {
             // Ignored: the later check of each file reports the failure.

@@ -2,8 +2,6 @@ package org.scoutfs.format;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.List;
-
 /**
  * Marks are hidden attributes in which agents and mounts keep their own books about a file: what is requested for it,
  * and in which indexes and totals it stands (spec/filesystem/xattrs.md#marks). They leave the file's ctime alone, and a
@@ -15,8 +13,6 @@ public final class Marks {
 
     public static final String INDEX = "scoutfs.hide.indx.mark.";
     public static final String TOTAL = "scoutfs.hide.totl.mark.";
-
-    private static final List<String> PREFIXES = List.of(PLAIN, INDEX, TOTAL);
 
     private static final String RECORDS = "scoutfs.hide.archive";
 
@@ -33,7 +29,7 @@ public final class Marks {
     }
 
     public static boolean isMark(String name) {
-        return PREFIXES.stream().anyMatch(name::startsWith);
+        return name.startsWith(PLAIN) || name.startsWith(INDEX) || name.startsWith(TOTAL);
     }
 
     /** Whether a change of an attribute leaves the ctime alone: that of a mark, or of a record of the archive. */

@@ -1,6 +1,5 @@
 package org.scoutfs.libc;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
@@ -56,8 +55,10 @@ public final class NameText {
     }
 
     public static byte[] encode(String text) {
-        if (isAscii(text)) {
-            return text.getBytes(ISO_8859_1);
+        byte[] valid = text.getBytes(UTF_8);
+        // Only a lone surrogate does not come back. The JVM makes both conversions much faster than a loop finds one.
+        if (new String(valid, UTF_8).equals(text)) {
+            return valid;
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() + 16);
         int from = 0;

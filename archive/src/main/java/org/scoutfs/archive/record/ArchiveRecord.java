@@ -44,6 +44,7 @@ public record ArchiveRecord(
         String sha256,
         String earlierSum) {
     private static final String INTERIM = ".interim";
+
     private static final int ID_DIGITS = 16;
     private static final int BILLION = 1_000_000_000;
 
@@ -178,7 +179,9 @@ public record ArchiveRecord(
             String name = NameText.decode(xattr.name());
             boolean interim = name.endsWith(INTERIM);
             String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
-            ArchiveRecord record = isRecordName(plain) ? parseIfOf(NameText.decode(xattr.value()), stores) : null;
+            // A pass over a catalog sees each record once, so it bypasses the cache.
+            ArchiveRecord record =
+                    isRecordName(plain) ? RecordWords.parse(NameText.decode(xattr.value()), stores) : null;
             if (record != null && record.object().ino() == ino) {
                 records.merge(record, interim, Boolean::logicalAnd);
             }
@@ -187,24 +190,14 @@ public record ArchiveRecord(
     }
 
     /**
-     * Parses a record if it belongs to one of some stores. It bypasses the cache, since a pass over a catalog sees each
-     * record once.
-     */
-    private static @Nullable ArchiveRecord parseIfOf(String text, LongPredicate stores) {
-        try {
-            return stores.test(HexFormat.fromHexDigitsToLong(word(text, "store="))) ? parseWords(text) : null;
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
-    }
-
-    /**
      * Returns the records that cover the file's current contents. {@code FileStatus} decides which of these copies
      * count.
      */
     public static List<ArchiveRecord> copies(FileFacts file) {
         VolumeFile.State state = VolumeFile.State.of(file);
-        return all(file).stream().filter(record -> record.covers(state)).toList();
+        return ParsedRecords.copies(
+                file,
+                () -> all(file).stream().filter(record -> record.covers(state)).toList());
     }
 
     /** Whether another record, which the inode has at the same time, refers to the same contents. */
@@ -239,40 +232,7 @@ public record ArchiveRecord(
 
     /** Parses a record. Returns null if the text is null, or has a form that this version of ScoutFS does not know. */
     public static @Nullable ArchiveRecord parse(@Nullable String text) {
-        return text == null ? null : ParsedRecords.get(text, ArchiveRecord::parseWords);
-    }
-
-    private static @Nullable ArchiveRecord parseWords(String text) {
-        try {
-            ObjectName object = ObjectName.parse(word(text, "object="));
-            if (object == null || !word(text, "v=").equals("1")) {
-                return null;
-            }
-            String in = word(text, "in=");
-            String[] mtime = word(text, "mtime=").split("\\.", -1);
-            return new ArchiveRecord(
-                    HexFormat.fromHexDigitsToLong(word(text, "store=")),
-                    new CopyLocation(object, in.isEmpty() ? null : CopyLocation.Part.parse(in)),
-                    Long.parseLong(word(text, "size=")),
-                    new Timespec(Long.parseLong(mtime[0]), Integer.parseInt(mtime[1])),
-                    Long.parseLong(word(text, "archived=")),
-                    word(text, "sha256="),
-                    word(text, "earlier="));
-        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            return null;
-        }
-    }
-
-    /** Returns the rest of the last word that begins with a prefix. Empty if there is none. */
-    private static String word(String text, String prefix) {
-        String rest = "";
-        for (int at = text.indexOf(prefix); at >= 0; at = text.indexOf(prefix, at + 1)) {
-            if (at == 0 || text.charAt(at - 1) == ' ') {
-                int end = text.indexOf(' ', at);
-                rest = text.substring(at + prefix.length(), end < 0 ? text.length() : end);
-            }
-        }
-        return rest;
+        return text == null ? null : ParsedRecords.get(text, words -> RecordWords.parse(words, _ -> true));
     }
 
     /** Leaves out the digests and names, whose hashes are slow to compute. */

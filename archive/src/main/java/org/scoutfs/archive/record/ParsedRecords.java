@@ -1,8 +1,11 @@
 package org.scoutfs.archive.record;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.bulk.FileFacts;
 
 /**
  * Caches the most recently parsed records. A release asks about ten times for the record of each file of a batch, and
@@ -17,7 +20,22 @@ final class ParsedRecords {
 
     private record Parsed(String text, @Nullable ArchiveRecord record) {}
 
+    /** The last file whose copies were asked for. Most questions about a file follow each other. */
+    private static volatile @Nullable Copies last;
+
+    private record Copies(FileFacts file, List<ArchiveRecord> records) {}
+
     private ParsedRecords() {}
+
+    @SuppressWarnings("ReferenceEquality") // Facts never change, and comparing them would cost what this saves.
+    static List<ArchiveRecord> copies(FileFacts file, Supplier<List<ArchiveRecord>> finder) {
+        Copies known = last;
+        if (known == null || known.file != file) {
+            known = new Copies(file, finder.get());
+            last = known;
+        }
+        return known.records;
+    }
 
     static @Nullable ArchiveRecord get(String text, Function<String, @Nullable ArchiveRecord> parser) {
         int slot = text.hashCode() & SLOTS - 1;

@@ -2,6 +2,7 @@ package org.scoutfs.archive.store;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -14,29 +15,45 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObjectName(long ino, long version, String digest) {
     private static final int GROUP_BITS = 10;
+    private static final int LOWER_CASE_BIT = 0x20;
 
     /** Parses {@code INO.VERSION.DIGEST}. Returns null if the text does not have that form. */
     public static @Nullable ObjectName parse(String text) {
         int version = text.indexOf('.') + 1;
         int digest = text.length() - 2 * Digests.BYTES;
-        if (version == 0 || digest <= version) {
+        if (version == 0
+                || digest <= version
+                || text.charAt(digest - 1) != '.'
+                || !isPlainNumber(text, 0, version - 1)
+                || !isPlainNumber(text, version, digest - 1)) {
             return null;
         }
         for (int i = digest; i < text.length(); i++) {
             char c = text.charAt(i);
-            if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+            // Digits and small letters have this bit. A test of ranges would branch at random.
+            if (!HexFormat.isHexDigit(c) || (c & LOWER_CASE_BIT) == 0) {
                 return null;
             }
         }
         try {
-            ObjectName name = new ObjectName(
+            return new ObjectName(
                     Long.parseUnsignedLong(text, 0, version - 1, 10),
                     Long.parseUnsignedLong(text, version, digest - 1, 10),
                     text.substring(digest));
-            return name.toString().equals(text) ? name : null;
+
         } catch (NumberFormatException e) {
             return null;
         }
+    }
+
+    /** Whether a range has only ASCII digits, and no leading zero. */
+    private static boolean isPlainNumber(String text, int from, int end) {
+        for (int i = from; i < end; i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return end == from + 1 || text.charAt(from) != '0';
     }
 
     /** Returns the folder below {@code objects} for the group of 1024 inodes that an inode belongs to. */

@@ -224,12 +224,26 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     @Override
     public MemorySegment readPart(long part, MemorySegment buffer) throws IOException {
-        MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
+        return into(buffer, borrowPart(part, buffer));
+    }
+
+    /**
+     * Reads a part like {@link #readPart}, but leaves one that was fetched ahead in its own memory. That is valid until
+     * the next call.
+     */
+    public MemorySegment borrowPart(long part, MemorySegment buffer) throws IOException {
         if (table.next(part) != part) {
-            return read.fill((byte) 0);
+            return buffer.asSlice(0, footer.partBytes(part)).fill((byte) 0);
         }
         MemorySegment fetched = ahead.take(part);
-        return fetched == null ? readStored(part, buffer) : read.copyFrom(fetched);
+        return fetched == null ? readStored(part, buffer) : fetched;
+    }
+
+    /** Copies a borrowed part to the start of a buffer, unless it is there already. */
+    public static MemorySegment into(MemorySegment buffer, MemorySegment part) {
+        return buffer.asOverlappingSlice(part).isPresent()
+                ? part
+                : buffer.asSlice(0, part.byteSize()).copyFrom(part);
     }
 
     private MemorySegment readStored(long part, MemorySegment buffer) throws IOException {

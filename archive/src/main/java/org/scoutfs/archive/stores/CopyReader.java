@@ -1,7 +1,6 @@
 package org.scoutfs.archive.stores;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ import org.scoutfs.error.Reason;
  * damage of all copies.
  */
 public final class CopyReader implements PartSource, AutoCloseable {
-    private static final int BLOCK = 4096;
+
     private static final long NO_PART = -1;
 
     private final StoreSet stores;
@@ -64,9 +63,6 @@ public final class CopyReader implements PartSource, AutoCloseable {
         @Nullable
         StoredObject object;
 
-        @Nullable
-        Arena arena;
-
         MemorySegment buffer = MemorySegment.NULL;
 
         /**
@@ -79,19 +75,16 @@ public final class CopyReader implements PartSource, AutoCloseable {
             this.copy = copy;
         }
 
-        @SuppressWarnings("MustBeClosedChecker") // The source closes the arena when its last user is done.
         MemorySegment buffer(long bytes) {
-            if (arena == null) {
-                arena = Arena.ofShared();
-                buffer = arena.allocate(bytes, BLOCK);
+            if (buffer.byteSize() < bytes) {
+                buffer = MemorySegment.ofArray(new byte[Math.toIntExact(bytes)]);
             }
             return buffer;
         }
 
         void dropReference() {
             if (users.decrementAndGet() == 0) {
-                try (Arena _ = arena;
-                        StoredObject _ = object) {
+                try (StoredObject _ = object) {
                     buffer = MemorySegment.NULL;
                 } catch (IOException e) {
                     // A failure to close is ignored. Nothing is lost, because the object was only read.
@@ -206,12 +199,10 @@ public final class CopyReader implements PartSource, AutoCloseable {
                         + " bytes, but another copy has " + size());
             }
             // A call on another thread gets its own buffer, because it may be abandoned and write into it later.
-            return object.readPart(
+            return object.borrowPart(
                     part, runsHere(source) ? to : source.buffer(Math.min(size(), ArchiveStore.PART_BYTES)));
         });
-        return read.scope().equals(to.scope()) && read.address() == to.address()
-                ? read
-                : to.asSlice(0, read.byteSize()).copyFrom(read);
+        return StoredObject.into(to, read);
     }
 
     private boolean runsHere(Source source) {

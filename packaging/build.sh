@@ -93,10 +93,13 @@ classpath() {
     echo "${jars[*]}"
 }
 
-# What keep-version makes the archive of short commands of, on the host.
+# Prepares the lists from which keep-version makes its class archives, on the host.
 prepare_commands() {
-    (cd -- "$tree" && "$java_home/bin/java" -XX:TieredStopAtLevel=1 -cp "$(classpath)" "$root/packaging/classes/Prepare.java" \
-        app/target/lib/picocli.jar "$work/picocli.jar" "$root/packaging/classes/commands.list" runtime/lib/commands.classlist)
+    local name
+    for name in commands agent; do
+        (cd -- "$tree" && "$java_home/bin/java" -XX:TieredStopAtLevel=1 -cp "$(classpath):app/target/lib/s3/*" "$root/packaging/classes/Prepare.java" \
+            app/target/lib/picocli.jar "$work/picocli.jar" "$root/packaging/classes/$name.list" "runtime/lib/$name.classlist")
+    done
     mv -- "$work/picocli.jar" "$tree/app/target/lib/"
 }
 

@@ -8,7 +8,11 @@ import java.util.function.LongSupplier;
  * would do too, but the upload of a huge file needs gibibytes for a while.
  */
 final class HeapWatch {
-    private static final long POLL_MS = 200;
+    /**
+     * A busy command fills its young generation five times a second. With fewer polls, its peak would be left to
+     * chance.
+     */
+    private static final long POLL_MS = 50;
 
     /**
      * The young generation may have all of this, so a smaller limit would cause a collection each time that it fills.

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,17 @@ class LauncherClassPathTest {
     private Path write(String name, String text) throws IOException {
         Files.createDirectories(tree.resolve(name).getParent());
         return Files.writeString(tree.resolve(name), text);
+    }
+
+    @BeforeEach
+    void makeTree() throws IOException {
+        Files.copy(Path.of("..", "scoutfs"), tree.resolve("scoutfs"));
+        write("java/release", "JAVA_VERSION=\"25\"\n");
+        Files.setPosixFilePermissions(
+                write("java/bin/java", "#!/bin/sh\necho \"$@\"\n"), PosixFilePermissions.fromString("rwx------"));
+        for (String jar : List.of("scoutfs-app-1.jar", "lib/a.jar", "lib/s3/s3.jar")) {
+            write("app/target/" + jar, "");
+        }
     }
 
     private String launch(String command) throws IOException, InterruptedException {
@@ -52,13 +64,6 @@ class LauncherClassPathTest {
     })
     void commandsThatOpenStoresGetTheLibraryAndOnlyReadTheClassArchive(String command, boolean buckets)
             throws IOException, InterruptedException {
-        Files.copy(Path.of("..", "scoutfs"), tree.resolve("scoutfs"));
-        write("java/release", "JAVA_VERSION=\"25\"\n");
-        Files.setPosixFilePermissions(
-                write("java/bin/java", "#!/bin/sh\necho \"$@\"\n"), PosixFilePermissions.fromString("rwx------"));
-        for (String jar : List.of("scoutfs-app-1.jar", "lib/a.jar", "lib/s3/s3.jar")) {
-            write("app/target/" + jar, "");
-        }
         String first = launch(command);
         assertThat(first.contains("lib/s3/s3.jar")).isEqualTo(buckets);
         assertThat(first.contains("AutoCreateSharedArchive")).isEqualTo(!buckets);
@@ -67,5 +72,27 @@ class LauncherClassPathTest {
         String later = launch(command);
         assertThat(later).contains("-XX:SharedArchiveFile=");
         assertThat(later.contains("AutoCreateSharedArchive")).isEqualTo(!buckets);
+    }
+
+    /** Only the optimizing compiler uses the processor's instructions for hashes and ciphers. */
+    @ParameterizedTest
+    @CsvSource({
+        "stage a-s -p /mnt, false",
+        "release -0 -, false",
+        "stage --store=b f, true",
+        "release -s b f, true",
+        "stage -0s b -, true",
+        "stage --all, true",
+        "stage -a, true",
+        "stage --accept-older f, true",
+        "run, true",
+        "restore, true",
+        "store retire a, true"
+    })
+    void commandsThatMoveContentsKeepTheOptimizingCompiler(String command, boolean moves)
+            throws IOException, InterruptedException {
+        String options = launch("archive " + command);
+        assertThat(options.contains("TieredStopAtLevel=1")).isEqualTo(!moves);
+        assertThat(options.contains("GaloisCounterMode")).isEqualTo(moves);
     }
 }

@@ -24,7 +24,8 @@
  * info              HEAD; for contents, GET of one byte unless their class is known to be readable
  * forEach           list, for each 1000 objects; info of the first contents of each class
  * delete            one for each 1000 objects
- * whyDeleteFrees... GET of the bucket's versioning; without that right, list and HEAD
+ * whyDeleteFreesNothing
+ *                   GET of the bucket's versioning; without that right, list and HEAD
  * recoveryAdvice    GET of the bucket's versioning
  * durabilityWarning list
  * tryLock           GET; if free, PUT with a condition, and one or two more, which must be refused

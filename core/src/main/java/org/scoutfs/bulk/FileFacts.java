@@ -6,11 +6,11 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Marks;
@@ -54,7 +54,7 @@ public record FileFacts(
     public static final String ARCHIVE_SETTINGS = "scoutfs.hide.archive_settings";
 
     private static final int MAX_VALUE_BYTES = 4096;
-    private static final int LIST_BYTES = 64 << 10;
+
     private static final int HEADER = FileStat.SIZE + 36;
 
     /** A name in a directory. */
@@ -89,33 +89,28 @@ public record FileFacts(
         for (String name : names) {
             String value = name.startsWith(Marks.INDEX) ? "" : values.of(name);
             if (value != null) {
-                found.put(name, value.length() > MAX_VALUE_BYTES ? value.substring(0, MAX_VALUE_BYTES) : value);
+                found.put(name, shortened(name, value));
             }
         }
         return found;
+    }
+
+    private static String shortened(String name, String value) {
+        return value.substring(0, name.startsWith(Marks.INDEX) ? 0 : Math.min(value.length(), MAX_VALUE_BYTES));
     }
 
     /** Of an inode that is in use. Checks no rights. */
     public static FileFacts of(Vfs vfs, Attributes found, boolean withLinks) throws FsException {
         Credentials root = SimpleCredentials.root();
         ArchiveQueries queries = vfs.archiveQueries();
-        List<byte[]> hidden = queries.listHidden(root, found.ino(), new ArchiveQueries.XattrPosition(0, 0), LIST_BYTES)
-                .names();
+
         List<Link> links = !withLinks
                 ? List.of()
                 : queries.referringEntries(root, found.ino(), 0, 0, MAX_LINKS).stream()
                         .map(entry -> new Link(entry.dirIno(), NameText.decode(entry.name())))
                         .toList();
-        Map<String, String> attributes = attributes(hidden, name -> {
-            try {
-                return NameText.decode(vfs.getxattr(root, found.ino(), NameText.encode(name)));
-            } catch (FsException e) {
-                if (e.errno() == Errno.ENODATA) {
-                    return null;
-                }
-                throw e;
-            }
-        });
+        Map<String, String> attributes = queries.attributes(found.ino(), FileFacts::isIncluded);
+        attributes.replaceAll(FileFacts::shortened);
         return new FileFacts(
                 FileStat.of(found), found.dataVersion(), found.metaSeq(), found.ctime(), attributes, links);
     }
@@ -130,7 +125,7 @@ public record FileFacts(
 
     /** Returns these facts with one more attribute. */
     public FileFacts with(String name, String value) {
-        Map<String, String> all = new TreeMap<>(attributes);
+        Map<String, String> all = new HashMap<>(attributes);
         all.put(name, value);
         return new FileFacts(stat, version, metaSeq, ctime, all, links);
     }
@@ -157,7 +152,7 @@ public record FileFacts(
                 .putLong(ctime.seconds())
                 .putInt(ctime.nanos());
         header.putInt(attributes.size()).putInt(links.size());
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
         out.writeBytes(header.array());
         attributes.forEach((name, value) -> {
             WireText.write(out, name);
@@ -184,7 +179,7 @@ public record FileFacts(
         Timespec ctime = new Timespec(from.getLong(), from.getInt());
         int attributeCount = from.getInt();
         int linkCount = from.getInt();
-        Map<String, String> attributes = new TreeMap<>();
+        Map<String, String> attributes = new HashMap<>();
         for (int i = 0; i < attributeCount; i++) {
             attributes.put(WireText.read(from), WireText.read(from));
         }

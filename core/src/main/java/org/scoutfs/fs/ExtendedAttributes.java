@@ -1,6 +1,8 @@
 package org.scoutfs.fs;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -36,6 +38,9 @@ public interface ExtendedAttributes {
      * permission, also for callers whom a kernel has checked: this it does not check.
      */
     HiddenNames listHidden(Credentials who, Inode inode, long hash, long id, int bytes) throws FsException;
+
+    /** Returns the values of the attributes whose names are wanted, as of one moment. It checks no rights. */
+    Map<String, String> readAll(long ino, Predicate<String> wanted) throws FsException;
 
     /**
      * Sets, or with a null value removes.

@@ -1,6 +1,9 @@
 package org.scoutfs.vfs;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.QuotaRule;
 import org.scoutfs.fs.Credentials;
@@ -77,6 +80,13 @@ public interface ArchiveQueries {
      * Hidden names from a position on, as many as fit in {@code bytes} with a NUL each; EACCES without read permission.
      */
     HiddenNames listHidden(Credentials who, long ino, XattrPosition from, int bytes) throws FsException;
+
+    /**
+     * Returns the values of those attributes of an inode whose names are wanted, hidden or not. It checks no rights.
+     */
+    default Map<String, String> attributes(long ino, Predicate<String> wanted) throws FsException {
+        throw new FsException(Errno.EOPNOTSUPP);
+    }
 
     /** Inodes in a range that may have an attribute of exactly this name with the srch tag; committed changes only. */
     SearchResult searchXattrs(Credentials who, byte[] name, long firstIno, long lastIno, int limit) throws FsException;

@@ -3,6 +3,8 @@ package org.scoutfs.vfs;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
@@ -116,6 +118,11 @@ public final class LocalArchiveQueries implements ArchiveQueries {
         } finally {
             fs.context().inodes().unpin(inode);
         }
+    }
+
+    @Override
+    public Map<String, String> attributes(long ino, Predicate<String> wanted) throws FsException {
+        return fs.xattrs().readAll(ino, wanted);
     }
 
     @Override

@@ -3,7 +3,10 @@ package org.scoutfs.fs.xattr;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -19,6 +22,7 @@ import org.scoutfs.fs.FsContext;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modification;
 import org.scoutfs.item.ItemWalk;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.lock.ClusterLock;
 import org.scoutfs.lock.LockRange;
 
@@ -154,6 +158,26 @@ public final class Xattrs implements ExtendedAttributes {
             group.unlock(LockMode.READ);
         }
         return new HiddenNames(names, atHash, atId);
+    }
+
+    @Override
+    public Map<String, String> readAll(long ino, Predicate<String> wanted) throws FsException {
+        Map<String, String> values = new HashMap<>();
+        ClusterLock group = fs.locks().lockInode(ino, LockMode.READ);
+        items.stripe(ino).readLock().lock();
+        try {
+            ItemWalk walk = items.walk(ino, 0, 0, group);
+            for (XattrItems.Found found = items.next(walk); found != null; found = items.next(walk)) {
+                String name = NameText.decode(found.name());
+                if (wanted.test(name)) {
+                    values.put(name, NameText.decode(items.value(found, group)));
+                }
+            }
+            return values;
+        } finally {
+            items.stripe(ino).readLock().unlock();
+            group.unlock(LockMode.READ);
+        }
     }
 
     /**

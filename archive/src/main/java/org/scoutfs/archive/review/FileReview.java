@@ -78,15 +78,24 @@ public final class FileReview {
     }
 
     /**
-     * Returns the changes of marks that a new record causes. Whoever sets the record also makes these, so that the file
-     * changes once, and the catalog reads it once. The review corrects them if the file or its rule has changed
-     * meanwhile.
+     * Returns the changes of marks that a new record causes. The process that sets the record also makes these, so that
+     * the file changes once, and the catalog reads it once. The review corrects them if the file or its rule has
+     * changed meanwhile.
      *
      * @param file has the new record already
      */
     public static List<AttributeChange> afterCopy(RuledFile file, List<ArchiveStore> stores, long now) {
         FileReview review = new FileReview(file, now);
         review.followRecords(stores, 0);
+        return review.changes;
+    }
+
+    /** Returns the changes of marks for a file that was just staged, like {@link #afterCopy}. It counts as used now. */
+    public static List<AttributeChange> afterStage(RuledFile file, List<ArchiveStore> stores, long now) {
+        FileReview review = new FileReview(file, now);
+        review.followRecords(stores, Long.MAX_VALUE);
+        review.changes.addAll(
+                ContentSums.offline(file.facts(), file.facts().stat().offlineBlocks()));
         return review.changes;
     }
 

@@ -114,8 +114,13 @@ public final class RuleBook {
     }
 
     public Batch find(List<Long> inos) throws FsException {
+        return find(inos, this::reportFailure);
+    }
+
+    /** Like {@link #find(List)}, for a caller that handles the inodes which cannot be read. */
+    public Batch find(List<Long> inos, VolumeIndexes.Failed failed) throws FsException {
         Rules rules = rules();
-        List<FileFacts> inodes = indexes.facts(inos, rules.needsNames(), this::reportFailure);
+        List<FileFacts> inodes = indexes.facts(inos, rules.needsNames(), failed);
         Directories directories = new Directories(indexes, rules, inodes, this::reportFailure);
         List<RuledFile> ruled = new ArrayList<>();
         for (FileFacts inode : inodes) {

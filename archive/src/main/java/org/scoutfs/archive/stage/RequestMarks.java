@@ -5,7 +5,10 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.scoutfs.archive.review.FileReview;
+import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -24,6 +27,35 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
      * @return the files whose requests remain
      */
     public Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
+        return end(inos, failures, unreadable -> indexes.facts(List.copyOf(inos), false, unreadable));
+    }
+
+    /** Also sets the marks of online files, so that each changes once, and the catalog reads it once. */
+    Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, Staging staging) throws FsException {
+        return end(inos, failures, unreadable -> {
+            List<RuledFile> files = Objects.requireNonNull(staging.files().book())
+                    .find(List.copyOf(inos), unreadable)
+                    .inodes();
+            long now = staging.context().nowSeconds();
+            List<AttributeChange> marks = new ArrayList<>();
+            for (RuledFile file : files) {
+                if (file.facts().stat().isRegular() && !OfflineFile.isOffline(file.facts())) {
+                    marks.addAll(FileReview.afterStage(file, staging.stores().all(), now));
+                }
+            }
+            // The review sets a mark that fails here, or reports why it cannot.
+            indexes.change(marks, (_, _) -> {});
+            return files.stream().map(RuledFile::facts).toList();
+        });
+    }
+
+    @FunctionalInterface
+    private interface FactsReader {
+        List<FileFacts> read(VolumeIndexes.Failed unreadable) throws FsException;
+    }
+
+    private Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, FactsReader facts)
+            throws FsException {
         Set<Long> stay = new HashSet<>();
         if (inos.isEmpty()) {
             return stay;
@@ -32,7 +64,7 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
         volume.sync();
         List<AttributeChange> failed = new ArrayList<>();
         List<AttributeChange> removals = new ArrayList<>();
-        for (FileFacts file : indexes.facts(List.copyOf(inos), false, (ino, _) -> stay.add(ino))) {
+        for (FileFacts file : facts.read((ino, _) -> stay.add(ino))) {
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = failures.get(file.ino());
             long awaited = LoadRequests.awaitedByte(file.attribute(LoadRequests.AWAITED_BYTE));

@@ -328,7 +328,7 @@ public final class RequestedRecalls {
             }
         }
         report(results);
-        Set<Long> stay = new RequestMarks(staging.volume, indexes).end(over, failures);
+        Set<Long> stay = new RequestMarks(staging.volume, indexes).end(over, failures, staging);
         stay.forEach(queue::postponeRequest);
         incomplete |= !stay.isEmpty();
         if (!over.isEmpty() && given.isEmpty()) {

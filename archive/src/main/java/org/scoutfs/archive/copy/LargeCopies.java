@@ -37,13 +37,20 @@ final class LargeCopies {
     private final ExecutorService threads;
     private final SharedQueue<StoreWriter.Item> queue;
     private final Semaphore lanes;
+    private final Runnable wake;
     private final Set<Long> files = new HashSet<>();
     private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
 
     /** A copy that has ended, with its result or its failure. */
     record Ended(long ino, Future<ObjectCopies.Step> step) {}
 
-    LargeCopies(ObjectCopies copies, SharedQueue<StoreWriter.Item> queue, ExecutorService threads, int threadCount) {
+    LargeCopies(
+            ObjectCopies copies,
+            SharedQueue<StoreWriter.Item> queue,
+            ExecutorService threads,
+            int threadCount,
+            Runnable wake) {
+        this.wake = wake;
         this.copies = copies;
         this.queue = queue;
         this.threads = threads;
@@ -87,9 +94,15 @@ final class LargeCopies {
                 FutureTask<ObjectCopies.Step> task = new FutureTask<>(() -> copies.copy(file));
                 task.run();
                 ended.add(new Ended(file.ino(), task));
+                wake.run();
             }
             lanes.release();
         } while (!queue.isEmpty(LINE) && lanes.tryAcquire());
+    }
+
+    /** Whether {@link #next} has a copy. Thread-safe. */
+    boolean hasEnded() {
+        return !ended.isEmpty();
     }
 
     /** Takes the next copy that has ended; null if there is none. */

@@ -105,7 +105,7 @@ final class ObjectsWriter implements StoreWriter {
         this.waiting = new SharedQueue<>(
                 context, new Job(Job.Kind.COPY, store.id()), new BatchCopies.Items(context.stores(), wake));
         this.copies = new ObjectCopies(context, store, files);
-        this.large = new LargeCopies(copies, waiting, threads, threadCount);
+        this.large = new LargeCopies(copies, waiting, threads, threadCount, wake);
         this.packer = new Packer(store, context.clock(), PACK_NANOS);
     }
 
@@ -147,7 +147,7 @@ final class ObjectsWriter implements StoreWriter {
 
     @Override
     public boolean isDue() {
-        return waiting.hasReturned();
+        return waiting.hasReturned() || large.hasEnded() && !staging.stores().isRetiring(store);
     }
 
     @Override

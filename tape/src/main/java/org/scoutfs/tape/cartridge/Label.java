@@ -34,13 +34,15 @@ public record Label(String store, String barcode, long labelling, int blockBytes
         Go to the first archive:
           export LC_ALL=C; umask 077; mt setblk 0; mt rewind; mt fsf 1
         Extract it, and repeat this for each further one:
-          tar -x -i -b RECORDS --backup=numbered --warning=no-timestamp -f "$TAPE"
+          tar -x -i -b RECORDS --backup=numbered --warning=no-timestamp --transform='s,^files/\\(.*\\),unplaced/\\1/.scoutfs-file,' -f "$TAPE"
         After an error, "mt asf N" goes to tape file N. The last one may be torn.
 
         After the last cartridge, run the script from the first archive. It gives each
-        name its latest version, joins large files, and names each file that is wrong:
-          find scoutfs -name finish.sh -exec bash {} + -quit
-        Other versions stay beside the file, as NAME.~1~ and so on.
+        name the last version that was written under it, joins large files, and names
+            each file that is wrong:
+          find scoutfs -name finish.sh -exec grep -q unplaced {} \\; -exec bash {} + -quit
+        Other versions stay beside the file, as NAME.~1~ and so on. A file whose name
+            a directory has had too is NAME.~file~. Renames and removals do not show.
 
         files/    users' files, under their paths
         inodes/   those whose paths tar cannot create; the index has the path

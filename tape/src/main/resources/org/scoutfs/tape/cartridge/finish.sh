@@ -26,6 +26,24 @@ latest() {
         END { if (NR > 0) print best }'
 }
 
+# tar has put each file into a directory of its own, because a name may have been both a file and a directory. The directory gets such a name.
+unpack() {
+    local path inode version name file
+    while read -r path _ inode version _; do
+        path=${path//\\/\\\\}
+        printf -v name 'files/%b' "${path//%/\\x}"
+        [[ -d ${name%/*} || -e inodes/$inode.$version || -e pieces/$inode.$version/inodes ]] || mkdir -p -- "${name%/*}"
+    done < <(versions | latest)
+    [[ -d unplaced ]] || return 0
+    while IFS= read -r -d '' file; do
+        name=files/${file#*/} name=${name%/*}
+        [[ -d $name ]] && name+=.~file~
+        [[ -d ${name%/*} ]] || mkdir -p -- "${name%/*}"
+        mv -T --backup=numbered -- "$file" "$name"
+    done < <(find unplaced -type f -name '*~' -print0 | sort -zV; find unplaced -type f ! -name '*~' -print0)
+    find unplaced -type d -empty -delete
+}
+
 has_sum() { [[ -f $1 && $(sha256sum < "$1") == "$2  -" ]]; }
 
 # Puts the right bytes under each name, and prints the lines for sha256sum.
@@ -36,6 +54,10 @@ place() {
         printf -v name 'files/%b' "${path//%/\\x}"
         [[ -e inodes/$inode.$version || -e pieces/$inode.$version/inodes ]] && name=inodes/$inode.$version
         pieces=pieces/$inode.$version/$name
+        if [[ -d $name ]]; then
+            name+=.~file~
+            printf '%q: a directory has had the same name\n' "$name" >&2
+        fi
         if ((void)); then
             printf -v sum '%064d' 0
         elif ((piece > 0)); then
@@ -56,5 +78,6 @@ place() {
 echo 'It knows only the files on these cartridges, and cannot tell whether others are missing:'
 find scoutfs -name header -exec cat {} + | grep -o ' barcode=[^ ]*' | cut -d = -f 2 | sort -u | paste -sd ' '
 
+unpack
 # The first line keeps the list from being empty.
 { sha256sum /dev/null; versions | latest | place; } | sha256sum --quiet -c && echo 'All files that have a sum are right.'

@@ -144,6 +144,7 @@ class PlainTarTest {
         assertThat(succeed("tar -tv --utc --full-time --numeric-owner -f \"$TAPE\" files | tr -s ' '"))
                 .contains("-rw-r----- 1234/5678 10 2023-11-14 22:13:20.123456789 files/usual")
                 .contains("-rwsr-x--x 4294967294/3000000 0 ");
+        assertSumsPass();
         assertThat(succeed("stat -c %.2Y files/odd")).isEqualTo("-86400.75\n");
     }
 
@@ -222,6 +223,24 @@ class PlainTarTest {
         succeed("echo >> pieces/3.10/files/large/00000001");
         assertThat(run(command("find scoutfs")).output().lines().filter(line -> line.contains(": FAILED")))
                 .containsExactly("files/large: FAILED");
+    }
+
+    @Test
+    void aNameThatWasAFileAndADirectoryGivesBoth() throws Exception {
+        List<MadeFile> files = List.of(
+                version(1, 1, "a", 100),
+                version(2, 1, "a/in", 40_000),
+                version(3, 1, "b/in", 100),
+                version(4, 1, "b", 100));
+        bench.write(files);
+
+        extract();
+
+        assertSumsPass();
+        List<String> names = List.of("a.~file~", "a/in", "b/in", "b.~file~");
+        for (int i = 0; i < names.size(); i++) {
+            assertThat(into.resolve("files/" + names.get(i))).hasBinaryContent(files.get(i).bytes);
+        }
     }
 
     @Test

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Rehearses the life of a site: users on three hosts work on a volume that holds more than its data device, while things go wrong.
 
-In the end the volume is restored from its stores, and every file is compared. Exits with 0 if there is no finding, else with 1.
+In the end the volume is restored from its stores and extracted with recover.py, and every file is compared. Exits with 0 if there is no finding, else with 1.
 Needs root, loop devices, minio, mkfs.ext4 and rsync. Everything runs in namespaces of its own, below TMPDIR or /var/tmp.
 REHEARSAL_TIMEOUT has the seconds after which a program counts as hung, default 240.
 """
@@ -10,6 +10,7 @@ import collections
 import functools
 import random
 import re
+import shutil
 import sys
 import threading
 from pathlib import Path
@@ -20,7 +21,7 @@ from commands import SCOUTFS, findings, run, say, spawn, together
 from faults import KINDS, Faults
 from hosts import Host, Volume
 from levels import Levels
-from model import Model
+from model import Model, compare, contents
 from private import rehearse_privately
 from remote import NfsUser, SambaUser
 from stores import Stores, add_tape
@@ -86,13 +87,25 @@ def work(options: argparse.Namespace, hosts: list[Host], stores: Stores, model: 
 
 
 def compare_all(hosts: list[Host], model: Model) -> None:
-    def compare(host: Host) -> None:
+    def read(host: Host) -> None:
         expect_names(host.path, (folder.name for folder in model.folders))
         for folder in model.folders[host.slot::len(hosts)]:
             read_with_cat(host, folder)
 
-    together(compare, hosts)
+    together(read, hosts)
     say(f"all {sum(len(folder.files) for folder in model.folders)} files are equal, with {model.size() // MIB} MiB")
+
+
+def recover_without_java(store: Path, model: Model) -> None:
+    tree = Path("recovered")
+    run(sys.executable, store / "recover.py", store, "extract", tree)
+    expect_names(tree, (folder.name for folder in model.folders))
+    for folder in model.folders:
+        expect_names(tree / folder.name, folder.files)
+        for name, file in folder.files.items():
+            compare(tree / folder.name / name, (tree / folder.name / name).read_bytes(), contents(file))
+    shutil.rmtree(tree)
+    say("recover.py gives the same files")
 
 
 def rehearse(options: argparse.Namespace) -> None:
@@ -131,6 +144,7 @@ def rehearse(options: argparse.Namespace) -> None:
     compare_all(restored.hosts, model)
     together(Host.stop_agent, restored.hosts)
     restored.unmount_and_check()
+    recover_without_java(stores.directory.place, model)
     for log in [*Path().glob("*-daemon.log"), *Path().glob("*-agent.log")]:
         findings.extend(f"{log}: {line}" for line in log.read_text(errors="replace").splitlines() if ALARMING.search(line))
 

@@ -17,6 +17,7 @@ import org.scoutfs.archive.roster.Stamps;
 import org.scoutfs.archive.storage.LockOwner;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.RecoveryKit;
 import org.scoutfs.archive.store.StoreGivenAwayException;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
@@ -42,6 +43,7 @@ final class StoreWork implements AutoCloseable {
     private static final String TASK = "archiving";
     private static final long REVIEW_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long CLEAN_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long KIT_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final Volume volume;
     private final StoreSet stores;
@@ -74,6 +76,7 @@ final class StoreWork implements AutoCloseable {
     private volatile long copiedSettings;
     private long nextReviewNanos;
     private long nextCleanNanos;
+    private long nextKitNanos;
 
     StoreWork(
             ArchiveContext context,
@@ -271,6 +274,7 @@ final class StoreWork implements AutoCloseable {
 
         nextReviewNanos = clock.nanoTime();
         nextCleanNanos = clock.nanoTime();
+        nextKitNanos = clock.nanoTime();
     }
 
     /**
@@ -368,6 +372,20 @@ final class StoreWork implements AutoCloseable {
         store.statuses().removeFormer(volume.ident());
         // This replaces a copy of the settings that was lost or damaged.
         ArchiveSettings.copy(volume, store);
+        if (clock.nanoTime() - nextKitNanos >= 0) {
+            updateRecoveryKit();
+        }
+    }
+
+    private void updateRecoveryKit() {
+        try {
+            RecoveryKit.update(store);
+            nextKitNanos = clock.nanoTime() + KIT_NANOS;
+        } catch (IOException e) {
+            // A store that is full must still get its next state.
+            log.info("cannot write README and recover.py into " + store.location() + ", will try again in an hour: "
+                    + Reason.of(e));
+        }
     }
 
     /** Saves the position and writes a stamp after all that this agent has written, because it is about to end. */

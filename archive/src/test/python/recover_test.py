@@ -1,0 +1,109 @@
+"""The cases of RecoverScriptTest, which unpacks the stores into the working directory."""
+
+import contextlib
+import io
+import os
+import random
+import shutil
+import struct
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import recover  # type: ignore[import]
+
+TOP = Path.cwd()
+# It was pruned, and is the heir of a retired store.
+AGED = TOP / "stores-7cac3497/site/new"
+SUMS = TOP / "stores-7cac3497.sha256"
+parse_records = recover.parse_records
+
+
+def run(*words: object) -> tuple[int, str]:
+    said = io.StringIO()
+    with mock.patch("sys.argv", ["recover.py", *map(str, words)]), contextlib.redirect_stdout(said), contextlib.redirect_stderr(said):
+        return recover.main(), said.getvalue()
+
+
+def new_directory() -> Path:
+    return Path(tempfile.mkdtemp(dir=TOP))
+
+
+def wrong_files(tree: Path, sums: Path) -> list[str]:
+    lines = subprocess.run(["sha256sum", "--quiet", "-c", sums], cwd=tree, capture_output=True, text=True, check=False).stdout.splitlines()
+    return [line[1:].partition(":")[0] for line in lines]
+
+
+class RecoverTest(unittest.TestCase):
+    def test_extracts_an_aged_store(self) -> None:
+        out = new_directory()
+        self.assertEqual(run(AGED, "extract", out)[0], 0)
+        self.assertEqual(wrong_files(out, SUMS), [])
+        self.assertEqual(run(AGED, "extract", out)[0], 2)
+
+    def test_reads_inherited_states(self) -> None:
+        inherited = [word for word in run(AGED, "states")[1].split() if word.startswith("retired/")]
+        self.assertRegex(run(AGED, "check", "--state", inherited[-1])[1], r"^checked \d\d files .* 0 problems")
+
+    def test_reads_store_version_3(self) -> None:
+        self.assertRegex(run(TOP / "release-c4b7f929-v2/store", "check")[1], r"^checked 1,817 files .* 0 problems")
+
+    def test_names_the_files_of_another_store(self) -> None:
+        out = new_directory()
+        code, said = run(TOP / "site-a76c0c22/two", "extract", out)
+        missing = wrong_files(out, TOP / "site-a76c0c22.sha256")
+        self.assertEqual((code, len(missing)), (1, 20))
+        for path in missing:
+            self.assertIn(f"{path}: its contents are only in the store", said)
+
+    def test_goes_on_after_damage_and_never_hides_it(self) -> None:
+        store = shutil.copytree(AGED, new_directory() / "store")
+        noticed = 0
+        for seed, file in enumerate(path for folder in ("packs", "objects", "moved", "catalog") for path in sorted((store / folder).rglob("*"))):
+            if file.is_file() and file.stat().st_size:
+                sound, out = file.read_bytes(), new_directory()
+                at = random.Random(seed).randrange(len(sound))
+                file.write_bytes(sound[:at] + bytes([sound[at] ^ 1]) + sound[at + 1:])
+                code, said = run(store, "extract", out)
+                file.write_bytes(sound)
+                for path in wrong_files(out, SUMS):
+                    self.assertNotEqual(code, 0, file)
+                    self.assertTrue("catalog" in file.parts or f"{path}: " in said and (code, len(os.listdir(out)) > 10) == (1, True), said)
+                    noticed += 1
+        self.assertGreater(noticed, 0)
+
+    def test_fuzzed_records_cause_no_crash(self) -> None:
+        for seed in range(int(os.environ.get("FUZZ_SEEDS", "60"))):
+            chance = random.Random(seed)
+
+            def fuzzed(body: bytes, chance: random.Random = chance) -> Any:
+                changed = bytearray(body)
+                for _ in range(chance.randrange(len(body) // 200 + 2)):
+                    changed[chance.randrange(len(body))] = chance.randrange(256)
+                return parse_records(bytes(changed))
+
+            with self.subTest(seed=seed), mock.patch("recover.parse_records", fuzzed):
+                self.assertIn(run(TOP / "site-a76c0c22/two", *(["list"] if seed % 2 else ["extract", str(new_directory())]))[0], (0, 1, 2))
+
+    def test_no_name_leads_outside(self) -> None:
+        outer = new_directory()
+
+        def inode(ino: int, mode: int, kind: int, field: bytes) -> Any:
+            return recover.Record(ino, 1, 0, struct.pack("<BI84xI80xBI", 1, 168, mode, kind, len(field)) + field)
+
+        def directory(ino: int, *names: tuple[bytes, int]) -> list[Any]:
+            entries = b"".join(struct.pack("<8xQxB", child, len(name)) + name for name, child in names)
+            return [inode(ino, 0o40755, 4, struct.pack("<QQ", 0, 1)), recover.Record(ino, 2, 0, entries)]
+
+        records = [*directory(1, (b"../up", 4), (b"..", 3), (b"link", 2), (b"link", 3), (b"link/through", 4), (b"loop", 1)),
+                   inode(2, 0o120777, 3, bytes(outer)), *directory(3, (b"inner", 4)), inode(4, 0o100644, 4, b"")]
+        with mock.patch("recover.Catalog.segment", return_value=records):
+            self.assertEqual(run(AGED, "extract", outer / "out")[0], 1)
+        self.assertEqual(os.listdir(outer), ["out"])
+        self.assertTrue((outer / "out/link/inner").is_file())
+
+
+unittest.main(warnings="ignore")

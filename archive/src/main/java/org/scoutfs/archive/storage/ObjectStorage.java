@@ -184,8 +184,14 @@ public interface ObjectStorage extends AutoCloseable {
     default String recoveryAdvice() {
         return isRemote()
                 ? "check the place; if the store was deleted or overwritten there, the bucket may still have earlier"
-                        + " versions of its objects: see 'Get a bucket back' in backup.md before they expire"
+                        + " versions of its objects, which 'scoutfs archive store rewind' brings back:"
+                        + " see 'Get a bucket back' in backup.md before they expire"
                 : "";
+    }
+
+    /** Returns access to earlier versions; null if this kind of storage has none. */
+    default @Nullable KeptVersions versions() {
+        return null;
     }
 
     /** Returns the metadata of an object, or null if there is no such object. */

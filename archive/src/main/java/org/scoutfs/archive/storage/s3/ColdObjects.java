@@ -174,7 +174,7 @@ final class ColdObjects {
             if (hasRestore(object, IN_PROGRESS)) {
                 awaited.putIfAbsent(name, new Order(0, 0, expiry));
             } else {
-                restore(name, object);
+                restore(name, null, object);
                 awaited.put(name, new Order(now(), about, expiry));
             }
         } catch (RefusedException e) {
@@ -191,7 +191,14 @@ final class ColdObjects {
         return List.of(CODE, "ObjectAlreadyInActiveTierError").contains(refused.code()) && !refusesRead(name);
     }
 
-    private void restore(String name, HeadObjectResponse object) throws IOException {
+    /** Orders the restore of an earlier version, unless one is in progress. Nobody waits for it. */
+    void orderVersion(String name, String version, HeadObjectResponse object) throws IOException {
+        if (!hasRestore(object, IN_PROGRESS)) {
+            restore(name, version, object);
+        }
+    }
+
+    private void restore(String name, @Nullable String version, HeadObjectResponse object) throws IOException {
         RestoreRequest.Builder wish = RestoreRequest.builder().glacierJobParameters(job -> job.tier(tier(object)));
         if (!"INTELLIGENT_TIERING".equals(object.storageClassAsString())) {
             // Intelligent-Tiering objects stay warm once restored, so only other classes take a number of days.
@@ -203,6 +210,7 @@ final class ColdObjects {
                         () -> bucket.client()
                                 .restoreObject(request -> request.bucket(bucket.bucket())
                                         .key(bucket.key(name))
+                                        .versionId(version)
                                         .restoreRequest(wish.build())));
     }
 

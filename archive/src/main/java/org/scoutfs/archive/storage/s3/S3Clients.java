@@ -119,6 +119,7 @@ final class S3Clients {
                         S3Configuration.builder().chunkedEncodingEnabled(false).build())
                 .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry())
                         .addExecutionInterceptor(observer)
+                        .addExecutionInterceptor(settings.encryption())
                         .defaultProfileFile(profiles)
                         .defaultProfileName(profileName()))
                 .build();

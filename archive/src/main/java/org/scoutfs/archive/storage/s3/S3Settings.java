@@ -29,7 +29,8 @@ record S3Settings(
         @Nullable String caBundle,
         @Nullable String storageClass,
         int restoreDays,
-        String restoreTier) {
+        String restoreTier,
+        ServerEncryption encryption) {
     static final String ENDPOINT = "endpoint";
     static final String PATH_STYLE = "path-style";
     static final String REGION = "region";
@@ -38,9 +39,11 @@ record S3Settings(
     static final String STORAGE_CLASS = "storage-class";
     static final String RESTORE_DAYS = "restore-days";
     static final String RESTORE_TIER = "restore-tier";
+    static final String SSE = "sse";
+    static final String KMS_KEY = "kms-key";
 
-    static final List<String> NAMES =
-            List.of(ENDPOINT, PATH_STYLE, REGION, PROFILE, CA_BUNDLE, STORAGE_CLASS, RESTORE_DAYS, RESTORE_TIER);
+    static final List<String> NAMES = List.of(
+            ENDPOINT, PATH_STYLE, REGION, PROFILE, CA_BUNDLE, STORAGE_CLASS, RESTORE_DAYS, RESTORE_TIER, SSE, KMS_KEY);
 
     private static final int DEFAULT_DAYS = 7;
     private static final int MAX_DAYS = 36_500;
@@ -73,7 +76,8 @@ record S3Settings(
                 values.get(CA_BUNDLE),
                 values.get(STORAGE_CLASS),
                 days(values.get(RESTORE_DAYS)),
-                tier(values.getOrDefault(RESTORE_TIER, "Standard")));
+                tier(values.getOrDefault(RESTORE_TIER, "Standard")),
+                ServerEncryption.of(values.get(SSE), values.get(KMS_KEY)));
     }
 
     static @Nullable URI endpoint(@Nullable String text) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.KeptVersions;
 import org.scoutfs.archive.storage.Leases;
 import org.scoutfs.archive.storage.LockOwner;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -32,6 +33,7 @@ public final class S3Storage implements ObjectStorage {
     private final Leases locks;
     private final S3Deletion deletion;
     private final Versioning versioning;
+    private final KeptVersions versions;
 
     /**
      * Whether the bucket is known to exist. From then on, a 404 without an error code means that the object is missing.
@@ -47,6 +49,7 @@ public final class S3Storage implements ObjectStorage {
         this.cold = new ColdObjects(bucket, clock);
         this.locks = new Leases(new S3TaggedObjects(bucket), clock, random);
         this.deletion = new S3Deletion(bucket);
+        this.versions = new S3Versions(bucket, cold, random);
     }
 
     /**
@@ -247,6 +250,11 @@ public final class S3Storage implements ObjectStorage {
                         + " disk, so a power cut there can lose released files: see 'Servers that do"
                         + " not sync' in archive-s3.md"
                 : "";
+    }
+
+    @Override
+    public KeptVersions versions() {
+        return versions;
     }
 
     @Override

@@ -41,6 +41,7 @@
         <archunit.version>1.5.0</archunit.version>
         <assertj.version>3.27.7</assertj.version>
         <awaitility.version>4.3.0</awaitility.version>
+        <jagged.version>1.0.0</jagged.version>
         <tomlj.version>2.2.0</tomlj.version>
         <awssdk.version>2.59.7</awssdk.version>
         <errorprone.version>2.52.0</errorprone.version>
@@ -230,6 +231,11 @@
                 <groupId>software.amazon.awssdk</groupId>
                 <artifactId>url-connection-client</artifactId>
                 <version>${awssdk.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.exceptionfactory.jagged</groupId>
+                <artifactId>jagged-x25519</artifactId>
+                <version>${jagged.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.tomlj</groupId>

@@ -31,6 +31,11 @@
             <artifactId>url-connection-client</artifactId>
         </dependency>
         <dependency>
+            <!-- For the headers of encrypted objects. -->
+            <groupId>com.exceptionfactory.jagged</groupId>
+            <artifactId>jagged-x25519</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.tomlj</groupId>
             <artifactId>tomlj</artifactId>
         </dependency>

@@ -33,7 +33,7 @@ class AppFloorsTest {
             "tape.library tape.selftest",
             "cli.value cli.system archive.threads archive.transfer",
             "cli.command",
-            "cli.log cli.output cli.progress archive.storage",
+            "cli.log cli.output cli.progress archive.storage archive.age",
             "cli.ioctl archive.storage.s3",
             "cli.mounts archive.store app.man app.offline app.print",
             "app.control app.mounted archive.catalog",

@@ -64,7 +64,7 @@ public final class AgentStores {
      */
     private Set<Long> namedIds = Set.of();
 
-    private ArchiveSettings seen = ArchiveSettings.NONE;
+    private volatile ArchiveSettings seen = ArchiveSettings.NONE;
 
     /**
      * Creates the finder.
@@ -193,7 +193,7 @@ public final class AgentStores {
     }
 
     private boolean canOpen(StoreSet.Missing store, Devices.Factory devices) {
-        try (ArchiveStore _ = store.open(checked(devices))) {
+        try (ArchiveStore _ = store.open(checked(devices), seen)) {
             return true;
         } catch (IOException e) {
             return false;

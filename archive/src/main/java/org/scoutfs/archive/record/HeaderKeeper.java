@@ -46,7 +46,7 @@ public final class HeaderKeeper {
         if (text == null || !isLost(control)) {
             return false;
         }
-        StoreHistory history = StoreHistory.read(control);
+        StoreHistory history = NewStore.history(text, control);
         boolean proved = history != null
                 ? History.hasToken(volume, id, history.token())
                 : isMounted(control) && NewStore.hasSeparateContents(text, places);

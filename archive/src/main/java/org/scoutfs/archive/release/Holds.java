@@ -111,7 +111,10 @@ final class Holds {
         return null;
     }
 
-    /** Returns why this host may see only a copy of a store, or another host does; null if all agree. */
+    /**
+     * Returns why a store must not have last copies: a host may see only a copy of it, or its key has no second copy.
+     * Null if it may.
+     */
     private @Nullable IOException whyUnproved(ArchiveStore store) {
         Proof last = proofs.get(store);
         if (last != null && context.clock().nanoTime() - last.nanos < PROOF_NANOS) {
@@ -119,6 +122,7 @@ final class Holds {
         }
         IOException failure = null;
         try {
+            stores.settings().requireKeyCopy(store);
             context.stamps(store).requireAgreement();
             stores.run(store, store::checkPresent);
         } catch (IOException e) {

@@ -83,7 +83,7 @@ public final class NamedReleases {
             case RELEASED, NOTHING -> null;
             case REFUSED -> ""; // the releaser has logged the reason
             case NOT_ARCHIVED -> "its present version is not archived" + lackingStoresText(ino);
-            case STORE_DOWN -> "one of its stores does not answer";
+            case STORE_DOWN -> "one of its stores does not answer, or cannot be relied on";
             case KEPT -> "it is being staged";
             case EXECUTED -> "it is being executed";
             case CHANGED -> "it is being changed";

@@ -53,6 +53,11 @@ public final class RestoreStores {
                                 + store.state().word()
                                 + "; it is read because you have named it, but it gets no new copies"
                                 + " until 'scoutfs archive store add' takes it back"));
+                for (ArchiveStore store : named.opened()) {
+                    settings.requireKeyOf(store);
+                    settings = settings.with(Objects.requireNonNull(settings.store(store.id()))
+                            .withKey(settings.key(store.id()).orThatOf(store)));
+                }
                 return named.toSet(settings);
             }
             newest = found;

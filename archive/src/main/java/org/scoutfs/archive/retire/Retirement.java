@@ -97,6 +97,7 @@ public final class Retirement {
      */
     public Result run() throws FsException, IOException, InterruptedException {
         Ownership.requireOwner(volume, List.of(store, heir));
+        context.stores().settings().requireKeyCopy(heir);
         requireNoOlderAgent();
         requireTemporarySpace();
         try (ObjectStorage.Held _ = lock(store);

@@ -26,12 +26,18 @@ import org.scoutfs.error.FsException;
  *     mark on the file
  * @param roomBytes the space on the data device that a stage request for the file may use
  * @param media the state of the medium that holds the copy, by store id; trusted media are left out
+ * @param lacksKeyCopy whether the key of one of the file's stores has no second copy
  */
-public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media) {
+public record Obstacles(
+        Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media, boolean lacksKeyCopy) {
     private record OfStore(boolean damaged, MediumState medium) {}
 
     public Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes) {
         this(down, damaged, roomBytes, Map.of());
+    }
+
+    public Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media) {
+        this(down, damaged, roomBytes, media, false);
     }
 
     /**
@@ -64,7 +70,12 @@ public record Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<L
         media.values().removeIf(MediumState.TRUSTED::equals);
         Volume.Space space = context.volume().space();
         long leftFree = context.pressure().leftFreeByRequest(space, file.state().offline() * VolumeFile.BLOCK);
-        return new Obstacles(down, damaged, space.freeBytes() - leftFree, media);
+        return new Obstacles(
+                down,
+                damaged,
+                space.freeBytes() - leftFree,
+                media,
+                file.wanted().stream().anyMatch(id -> stores.settings().key(id).lacksCopy()));
     }
 
     private static OfStore ask(ArchiveStore store, FileStatus file) throws IOException {

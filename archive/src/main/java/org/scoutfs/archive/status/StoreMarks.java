@@ -18,13 +18,18 @@ import org.scoutfs.format.Marks;
  * @param retirement what {@code retire} is doing; empty if it does not run
  * @param retirementSeconds the Unix time of that text, which outlasts a crash of the command's host
  */
-public record StoreMarks(long verifiedSeconds, String retirement, long retirementSeconds) {
+public record StoreMarks(long verifiedSeconds, String retirement, long retirementSeconds, ProtectionCheck protection) {
     public static final StoreMarks NONE = new StoreMarks(0, "", 0);
 
     private static final System.Logger LOG = System.getLogger(StoreMarks.class.getName());
     private static final String FAMILY = Marks.PLAIN + "store.";
     private static final String VERIFIED = ".verified";
     private static final String RETIRING = ".retiring";
+    private static final String VERSIONS = ".versions";
+
+    public StoreMarks(long verifiedSeconds, String retirement, long retirementSeconds) {
+        this(verifiedSeconds, retirement, retirementSeconds, ProtectionCheck.NONE);
+    }
 
     /** Returns the marks of each of these stores, by its id. */
     public static Map<Long, StoreMarks> read(Volume volume, Set<Long> stores) throws FsException {
@@ -33,9 +38,19 @@ public record StoreMarks(long verifiedSeconds, String retirement, long retiremen
         for (long store : stores) {
             String[] words = marks.getOrDefault(name(store, RETIRING), "").split(" ", 2);
             long verified = seconds(marks.getOrDefault(name(store, VERIFIED), ""));
-            found.put(store, new StoreMarks(verified, words.length == 2 ? words[1] : "", seconds(words[0])));
+            found.put(
+                    store,
+                    new StoreMarks(
+                            verified,
+                            words.length == 2 ? words[1] : "",
+                            seconds(words[0]),
+                            ProtectionCheck.parse(marks.getOrDefault(name(store, VERSIONS), ""))));
         }
         return found;
+    }
+
+    static void setProtection(Volume volume, long store, String text) {
+        set(volume, name(store, VERSIONS), text);
     }
 
     public static void setVerified(Volume volume, long store, long seconds) {

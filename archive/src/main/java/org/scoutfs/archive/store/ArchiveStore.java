@@ -9,18 +9,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.ServiceLoader;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
+import org.scoutfs.archive.storage.KeptVersions;
 import org.scoutfs.archive.storage.LockOwner;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -40,7 +44,7 @@ public final class ArchiveStore implements AutoCloseable {
     /** The size of each part of an object, except the last part. */
     public static final int PART_BYTES = 4 << 20;
 
-    /** The highest store version for directories and buckets. */
+    /** The highest version to which a store in a directory or a bucket is raised. */
     public static final int VERSION = StoreHeader.BLOCKS;
 
     /** The first store version in which prune may {@linkplain MovedObjects move} copies to other packs. */
@@ -63,7 +67,7 @@ public final class ArchiveStore implements AutoCloseable {
     private final StoreActivity activity = new StoreActivity();
     private final StoreLinks links;
     private final StagedParts staged;
-    private final List<Path> directories;
+    private final List<ObjectStorage> bare;
     private final MovedObjects moved;
     private final RecentUses uses;
     private final RecentUses reads;
@@ -85,17 +89,17 @@ public final class ArchiveStore implements AutoCloseable {
         ObjectStorage open(String name) throws IOException;
     }
 
-    private ArchiveStore(ObjectStorage places, StoreHeader header, String process, Reserve reserve, StoreLinks links) {
+    private ArchiveStore(ObjectStorage places, StoreHeader header, String process, Reserve reserve, StoreLinks links)
+            throws IOException {
+        ObjectStorage objects = header.objectsIn(places, Keyring.ofHost());
         this.links = links;
-        this.storage = new CountedStorage(places, activity, links, new HeldLocks(places.location()), () -> {});
-        this.directories = places instanceof SplitStorage split
-                ? split.directories()
-                : Stream.ofNullable(places.directory()).toList();
+        this.storage = new CountedStorage(objects, activity, links, new HeldLocks(places.location()), () -> {});
+        this.bare = places instanceof SplitStorage split ? split.both() : List.of(places);
         this.header = header;
         this.identity = places.identity();
         // Stamps depend on no lock.
         this.stamps = new StoreStamps(
-                new CountedStorage(places, activity, links, new HeldLocks(places.location()), () -> {}),
+                new CountedStorage(objects, activity, links, new HeldLocks(places.location()), () -> {}),
                 places instanceof SplitStorage);
         this.process = process;
         this.moved = new MovedObjects(storage);
@@ -217,6 +221,11 @@ public final class ArchiveStore implements AutoCloseable {
         return header.text().strip();
     }
 
+    /** Returns the public key of an encrypted store; else an empty text. */
+    public String publicKey() {
+        return header.key();
+    }
+
     public int version() {
         return header.version();
     }
@@ -317,7 +326,7 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public void checkPresent() throws IOException {
         StoreHeader now = StoreHeader.read(storage);
-        if (now.id() != header.id()
+        if (!now.isOfSameStore(header)
                 || now.fsid() != header.fsid() && !now.readers().contains(header.fsid())) {
             throw new IOException(location() + " now holds a different store than the one that was opened");
         }
@@ -364,7 +373,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     private StoreHeader readOwnHeader() throws IOException {
         StoreHeader now = StoreHeader.read(storage);
-        if (now.id() != header.id()) {
+        if (!now.isOfSameStore(header)) {
             throw new IOException(location() + " now holds a different store than the one that was opened");
         }
         if (now.fsid() != header.fsid()) {
@@ -375,7 +384,25 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** Returns the directories that the store uses on this host. Buckets are not included. */
     public List<Path> directories() {
-        return directories;
+        return bare.stream()
+                .map(ObjectStorage::directory)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /**
+     * Tests whether this process can destroy the versions in the store's places, and returns the weakest result. Null
+     * if it has no bucket.
+     */
+    public KeptVersions.@Nullable Protection probeVersions() throws IOException {
+        SortedSet<KeptVersions.Protection> found = new TreeSet<>();
+        boolean hasBucket = false;
+        for (ObjectStorage place : bare) {
+            KeptVersions versions = place.versions();
+            hasBucket |= versions != null;
+            found.add(versions == null ? KeptVersions.Protection.NO_VERSIONS : versions.probe());
+        }
+        return hasBucket ? found.first() : null;
     }
 
     /**

@@ -5,6 +5,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
@@ -16,10 +18,16 @@ import org.scoutfs.libc.NameText;
  *
  * @param id the random id of the new store
  * @param packs whether small files are stored together in packs
+ * @param publicKey the key with which the store is encrypted; empty if it is not
  */
-public record NewStore(long id, long fsid, boolean packs) {
+public record NewStore(long id, long fsid, boolean packs, String publicKey) {
     /** The name of the header, the object that makes a place a store. It is written last. */
     public static final String HEADER = StoreHeader.NAME;
+
+    /** Describes a store without encryption. */
+    public NewStore(long id, long fsid, boolean packs) {
+        this(id, fsid, packs, "");
+    }
 
     /** Creates a store that has contents and control data in one place. Creates its directory if that is missing. */
     public void create(ObjectStorage storage) throws IOException {
@@ -36,10 +44,13 @@ public record NewStore(long id, long fsid, boolean packs) {
 
     /** Creates a store that keeps the contents of files on tape. */
     public void create(ObjectStorage control, DriveSettings settings) throws IOException {
+        if (!publicKey.isEmpty()) {
+            throw new IllegalArgumentException("a store on tape cannot be encrypted");
+        }
         requireEmpty(control);
         prepare(control);
         settings.write(control);
-        new StoreHeader(StoreHeader.TAPE, id, fsid, List.of(), false, "").write(control);
+        new StoreHeader(StoreHeader.TAPE, id, fsid, List.of(), false, "", "").write(control);
     }
 
     /** Creates a store that keeps the contents of files and the control data in separate places. */
@@ -63,7 +74,14 @@ public record NewStore(long id, long fsid, boolean packs) {
     }
 
     private StoreHeader header(String contents) {
-        return new StoreHeader(StoreHeader.CURRENT, id, fsid, List.of(), packs, contents);
+        return new StoreHeader(
+                publicKey.isEmpty() ? StoreHeader.CURRENT : StoreHeader.ENCRYPTED,
+                id,
+                fsid,
+                List.of(),
+                packs,
+                contents,
+                publicKey);
     }
 
     /**
@@ -105,6 +123,12 @@ public record NewStore(long id, long fsid, boolean packs) {
                 }
             }
         }
+    }
+
+    /** Reads the history of a store whose header is lost, with the volume's copy of that header. */
+    public static @Nullable StoreHistory history(String headerText, ObjectStorage control) throws IOException {
+        return StoreHistory.read(
+                StoreHeader.parse(headerText, "the volume's copy of a header").objectsIn(control, Keyring.ofHost()));
     }
 
     /** Creates the directories of a store. Does nothing for a bucket. */

@@ -2,10 +2,10 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -124,7 +123,7 @@ public record SmallObjects(List<CopyLocation> locations) {
         List<MovedObjects.Located> _ = store.moved().follow(locations, together -> {
             Map<CopyLocation, CopyLocation> named = new HashMap<>();
             together.forEach(one -> named.put(one.now(), one.named()));
-            Map<CopyLocation, PackWriter.Encoded> read;
+            Map<CopyLocation, MemorySegment> read;
             try {
                 read = readSound(store.storage(), named.keySet());
             } catch (NoSuchFileException e) {
@@ -132,7 +131,7 @@ public record SmallObjects(List<CopyLocation> locations) {
             }
             read.forEach((now, copy) -> sound.add(new Contents(
                     Objects.requireNonNull(named.get(now)),
-                    Arrays.copyOf(copy.bytes(), copy.bytes().length - TABLE_BYTES))));
+                    copy.asSlice(0, copy.byteSize() - TABLE_BYTES).toArray(ValueLayout.JAVA_BYTE))));
             return true;
         });
         if (sound.size() < locations.size()) {
@@ -148,34 +147,38 @@ public record SmallObjects(List<CopyLocation> locations) {
      */
     public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<CopyLocation> locations)
             throws IOException {
-        Map<CopyLocation, PackWriter.Encoded> sound = readSound(storage, locations);
+        Map<CopyLocation, MemorySegment> sound = new HashMap<>();
+        try {
+            sound.putAll(readSound(storage, locations));
+        } catch (DamagedObjectException e) {
+            // An encrypted pack also fails for damage between the wanted objects.
+            for (CopyLocation location : locations) {
+                sound.putAll(readSound(storage, List.of(location)));
+            }
+        }
         List<PackWriter.Encoded> all = new ArrayList<>();
         for (CopyLocation location : locations) {
-            PackWriter.Encoded copy = sound.get(location);
+            MemorySegment copy = sound.get(location);
             if (copy == null) {
                 throw new DamagedObjectException(
                         "object " + storage.location() + "/" + location.in() + " is not what was archived");
             }
-            all.add(copy);
+            all.add(new PackWriter.Encoded(location.name(), copy.toArray(ValueLayout.JAVA_BYTE)));
         }
         return all;
     }
 
-    private static Map<CopyLocation, PackWriter.Encoded> readSound(
-            ObjectStorage storage, Collection<CopyLocation> locations) throws IOException {
-        Map<CopyLocation, PackWriter.Encoded> sound = new LinkedHashMap<>();
+    private static Map<CopyLocation, MemorySegment> readSound(ObjectStorage storage, Collection<CopyLocation> locations)
+            throws IOException {
+        Map<CopyLocation, MemorySegment> sound = new LinkedHashMap<>();
         for (SmallObjects group : group(locations)) {
             long start = part(group.locations.getFirst()).offset();
             byte[] all = new byte[(int) (end(group.locations.getLast()) - start)];
             storage.read(group.locations.getFirst().object(), start, ByteBuffer.wrap(all));
             for (CopyLocation location : group.locations) {
-                PackWriter.Encoded object = ifSound(
-                        location.name(),
-                        MemorySegment.ofArray(all)
-                                .asSlice(
-                                        part(location).offset() - start,
-                                        part(location).bytes()));
-                if (object != null) {
+                MemorySegment object = MemorySegment.ofArray(all)
+                        .asSlice(part(location).offset() - start, part(location).bytes());
+                if (isSound(location.name(), object)) {
                     sound.put(location, object);
                 }
             }
@@ -183,16 +186,11 @@ public record SmallObjects(List<CopyLocation> locations) {
         return sound;
     }
 
-    /** Returns the object with these stored bytes; null if they do not match its name. */
-    private static PackWriter.@Nullable Encoded ifSound(ObjectName name, MemorySegment stored) {
-        if (stored.byteSize() <= TABLE_BYTES || stored.byteSize() > PackWriter.FILE_BYTES + TABLE_BYTES) {
-            return null;
-        }
+    /** Whether these stored bytes are the object with this name. */
+    private static boolean isSound(ObjectName name, MemorySegment stored) {
         PackWriter.Encoded expected = PackWriter.encode(name, stored.asSlice(0, stored.byteSize() - TABLE_BYTES));
         return expected.name().equals(name)
-                        && MemorySegment.ofArray(expected.bytes()).mismatch(stored) < 0
-                ? expected
-                : null;
+                && MemorySegment.ofArray(expected.bytes()).mismatch(stored) < 0;
     }
 
     /** Reads a small object by itself, as a recall would, and returns it ready for a new pack. */

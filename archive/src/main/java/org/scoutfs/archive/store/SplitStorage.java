@@ -5,8 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.LockOwner;
@@ -35,11 +33,8 @@ final class SplitStorage implements ObjectStorage {
         return ObjectStorage.isContents(name) ? contents : control;
     }
 
-    /** Returns the directories of the two storages. A storage that is a bucket has none. */
-    List<Path> directories() {
-        return Stream.of(control.directory(), contents.directory())
-                .filter(Objects::nonNull)
-                .toList();
+    List<ObjectStorage> both() {
+        return List.of(control, contents);
     }
 
     @Override

@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.cli.value.PastedText;
@@ -30,8 +32,9 @@ import org.scoutfs.cli.value.PastedText;
  * @param readers other volumes that may stage files from the store, the latest last
  * @param packs whether small files are stored together in packs
  * @param contents the separate place of the file contents, in the form of {@code --store}; empty if there is none
+ * @param key the public key of an encrypted store; else empty
  */
-record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean packs, String contents) {
+record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean packs, String contents, String key) {
     /** Store version 1: each object has the whole contents of its file, holes included. */
     static final int FULL = 1;
 
@@ -53,6 +56,9 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
     /** Store version 6. It extends version 4: objects may leave out blocks of zeros within parts. */
     static final int BLOCKS = 6;
 
+    /** Store version 7: like version 6, with objects that are {@linkplain EncryptedStorage encrypted}. */
+    static final int ENCRYPTED = 7;
+
     /** The most other volumes that may read this store. Most of them are forgotten volumes from test restores. */
     static final int MAX_READERS = 16;
 
@@ -60,7 +66,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
 
     private static final Pattern LINE = Pattern.compile(
             "scoutfs-archive (\\d{1,9}) (?:id=([0-9a-f]{16}) fsid=([0-9a-f]{16}))?(?: readers=([0-9a-f,]+))?"
-                    + "( packs=no)?(?: contents=((?:[\\w.*+-]|%[0-9a-f]{2})++))?.*",
+                    + "( packs=no)?(?: contents=((?:[\\w.*+-]|%[0-9a-f]{2})++))?(?: key=(age1[0-9a-z]{58}))?.*",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     StoreHeader {
@@ -76,6 +82,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
                         : readers.stream().map(hex::toHexDigits).collect(Collectors.joining(",", " readers=", "")))
                 + (version >= CURRENT && !packs ? " packs=no" : "")
                 + (contents.isEmpty() ? "" : " contents=" + URLEncoder.encode(contents, UTF_8))
+                + (key.isEmpty() ? "" : " key=" + key)
                 + "\n";
     }
 
@@ -83,13 +90,27 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         storage.put(NAME, text().getBytes(US_ASCII));
     }
 
+    /**
+     * Returns the storage through which the store's objects are read and written. Throws if that needs a key which is
+     * missing.
+     */
+    ObjectStorage objectsIn(ObjectStorage storage, Keyring keys) throws IOException {
+        return key.isEmpty()
+                ? storage
+                : new EncryptedStorage(storage, keys.find(key, Storages.withoutOptions(storage.location())), id);
+    }
+
+    boolean isOfSameStore(StoreHeader other) {
+        return id == other.id && key.equals(other.key);
+    }
+
     StoreHeader withVersion(int other) {
-        return new StoreHeader(other, id, fsid, readers, packs, contents);
+        return new StoreHeader(other, id, fsid, readers, packs, contents, key);
     }
 
     StoreHeader withOwner(long owner) {
         List<Long> others = readers.stream().filter(reader -> reader != owner).toList();
-        return new StoreHeader(version, id, owner, others, packs, contents);
+        return new StoreHeader(version, id, owner, others, packs, contents, key);
     }
 
     StoreHeader withReader(long reader) {
@@ -97,7 +118,13 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         all.remove(reader);
         all.add(reader);
         return new StoreHeader(
-                version, id, fsid, all.subList(Math.max(0, all.size() - MAX_READERS), all.size()), packs, contents);
+                version,
+                id,
+                fsid,
+                all.subList(Math.max(0, all.size() - MAX_READERS), all.size()),
+                packs,
+                contents,
+                key);
     }
 
     /**
@@ -140,10 +167,10 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
     private static StoreHeader parse(String text, String where, Supplier<String> recoveryAdvice) throws IOException {
         String unknown = where + " is not the header of a store that this version of ScoutFS knows";
         Matcher m = LINE.matcher(text);
-        if (m.matches() && Integer.parseInt(m.group(1)) > BLOCKS) {
+        if (m.matches() && Integer.parseInt(m.group(1)) > ENCRYPTED) {
             throw new IOException(unknown + ": it is of version " + m.group(1) + ", use a newer scoutfs");
         }
-        if (!m.matches() || m.group(2) == null) {
+        if (!m.matches() || m.group(2) == null || Integer.parseInt(m.group(1)) == ENCRYPTED != (m.group(7) != null)) {
             String recovery = recoveryAdvice.get();
             String empty =
                     text.isBlank() ? ": it is empty, and 'scoutfs archive verify --all --repair' writes it again" : "";
@@ -161,6 +188,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
                                 .map(HexFormat::fromHexDigitsToLong)
                                 .toList(),
                 version >= PACKED && m.group(5) == null,
-                m.group(6) == null ? "" : URLDecoder.decode(m.group(6), UTF_8));
+                m.group(6) == null ? "" : URLDecoder.decode(m.group(6), UTF_8),
+                m.group(7) == null ? "" : m.group(7).toLowerCase(Locale.ROOT));
     }
 }

@@ -132,6 +132,30 @@ public record ArchiveSettings(
                 && !heir.state().isUsable();
     }
 
+    public KnownKey key(long id) {
+        KnownStore known = store(id);
+        return known == null ? KnownKey.NONE : known.key();
+    }
+
+    /** Throws unless a store has the key of the known store with its id, and of the one that is in use at its place. */
+    public void requireKeyOf(ArchiveStore store) throws IOException {
+        for (KnownStore known : stores) {
+            if (known.id() == store.id()
+                    || store(store.id()) == null && known.state().isUsable() && known.isCalled(store.location())) {
+                known.key().requireOf(store);
+            }
+        }
+    }
+
+    /** Throws if a store must not have the last copy of anything, because its key may exist only on the hosts. */
+    public void requireKeyCopy(ArchiveStore store) throws IOException {
+        if (key(store.id()).orThatOf(store).lacksCopy()) {
+            throw new IOException("the key of the encrypted store " + Storages.withoutOptions(store.location())
+                    + " may exist only on these hosts: show a second copy of it with 'scoutfs archive store"
+                    + " confirm-key'");
+        }
+    }
+
     public Traffic traffic(long id) {
         KnownStore known = store(id);
         return known == null ? Traffic.UNLIMITED : known.traffic();

@@ -31,7 +31,8 @@ public record KnownStore(
         boolean learned,
         long heir,
         long sinceSeconds,
-        Traffic traffic) {
+        Traffic traffic,
+        KnownKey key) {
     /** The pattern of a valid store name. A name has no slash, so that it cannot be mistaken for an absolute path. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,31}");
 
@@ -68,24 +69,41 @@ public record KnownStore(
         this(id, name, place, state, learned, heir, sinceSeconds, Traffic.UNLIMITED);
     }
 
+    /** Creates the entry for a store without encryption. */
+    public KnownStore(
+            long id,
+            String name,
+            String place,
+            State state,
+            boolean learned,
+            long heir,
+            long sinceSeconds,
+            Traffic traffic) {
+        this(id, name, place, state, learned, heir, sinceSeconds, traffic, KnownKey.NONE);
+    }
+
+    public KnownStore withKey(KnownKey other) {
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, traffic, other);
+    }
+
     public KnownStore withTraffic(Traffic other) {
-        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, other);
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, other, key);
     }
 
     public KnownStore withState(State other, long nowSeconds) {
-        return other == state ? this : new KnownStore(id, name, place, other, learned, heir, nowSeconds, traffic);
+        return other == state ? this : new KnownStore(id, name, place, other, learned, heir, nowSeconds, traffic, key);
     }
 
     public KnownStore withName(String other) {
-        return new KnownStore(id, other, place, state, learned, heir, sinceSeconds, traffic);
+        return new KnownStore(id, other, place, state, learned, heir, sinceSeconds, traffic, key);
     }
 
     public KnownStore withPlace(String other) {
-        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds, traffic);
+        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds, traffic, key);
     }
 
     public KnownStore withHeir(long other) {
-        return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic);
+        return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic, key);
     }
 
     /** Whether a text is the name, id or place of this store. The options of a place are ignored. */
@@ -117,14 +135,15 @@ public record KnownStore(
                         hex.toHexDigits(heir),
                         Long.toString(sinceSeconds),
                         URLEncoder.encode(new String(NameText.encode(place), ISO_8859_1), ISO_8859_1))
-                + traffic.encode();
+                + traffic.encode()
+                + key.encode();
     }
 
     /** Returns the words of a store's line that {@link #decode} ignores, each with a leading space. */
     static String unknownWords(String line) {
         return Stream.of(line.split(" ", -1))
                 .skip(7)
-                .filter(word -> !Traffic.isOwn(word))
+                .filter(word -> !Traffic.isOwn(word) && !KnownKey.isOwn(word))
                 .map(word -> " " + word)
                 .collect(Collectors.joining());
     }
@@ -147,6 +166,7 @@ public record KnownStore(
                 words[3].equals("learned"),
                 HexFormat.fromHexDigitsToLong(words[4]),
                 Long.parseLong(words[5]),
-                Traffic.decode(List.of(words).subList(7, words.length)));
+                Traffic.decode(List.of(words).subList(7, words.length)),
+                KnownKey.decode(List.of(words).subList(7, words.length)));
     }
 }

@@ -53,7 +53,7 @@ public final class StoreOpener {
      * @param settings used to identify the store of a place that cannot be opened
      */
     public StoreOpener openNamed(List<String> named, ArchiveSettings settings) throws FsException, IOException {
-        open(named.stream().map(place -> new Wanted(place, 0)).toList());
+        open(named.stream().map(place -> new Wanted(place, 0)).toList(), settings);
         identifyMissing(settings);
         return this;
     }
@@ -68,11 +68,13 @@ public final class StoreOpener {
 
     /** Opens the usable stores that the volume's settings list, except those that the user has already named. */
     public StoreOpener openKnown(ArchiveSettings settings) throws FsException, IOException {
-        open(settings.stores().stream()
-                .filter(store -> store.state().isUsable() && !placesById.containsKey(store.id()))
-                .filter(store -> missing.stream().noneMatch(other -> other.id() == store.id()))
-                .map(store -> new Wanted(store.place(), store.id()))
-                .toList());
+        open(
+                settings.stores().stream()
+                        .filter(store -> store.state().isUsable() && !placesById.containsKey(store.id()))
+                        .filter(store -> missing.stream().noneMatch(other -> other.id() == store.id()))
+                        .map(store -> new Wanted(store.place(), store.id()))
+                        .toList(),
+                settings);
         return this;
     }
 
@@ -127,14 +129,14 @@ public final class StoreOpener {
         return new StoreSet(opened, placesById, missing, settings, host);
     }
 
-    private void open(List<Wanted> all) throws FsException, IOException {
+    private void open(List<Wanted> all, ArchiveSettings settings) throws FsException, IOException {
         Attempts<Integer, ArchiveStore> attempts = new Attempts<>(host.clock());
         Attempts.Starter starter = all.size() + opened.size() == 1
                 ? Attempts.Starter.HERE
                 : call -> host.threads().platform("archive-open", call);
         for (int i = 0; i < all.size(); i++) {
             Wanted store = all.get(i);
-            attempts.start(i, starter, () -> open(places, store.place, store.id));
+            attempts.start(i, starter, () -> open(places, store.place, store.id, settings));
         }
         Map<Integer, Attempts.Ended<Integer, ArchiveStore>> results = new HashMap<>();
         long start = host.clock().nanoTime();
@@ -155,16 +157,22 @@ public final class StoreOpener {
     }
 
     /**
-     * Opens the store in a place, and checks its id.
+     * Opens the store in a place, and checks its id and its key.
      *
      * @param id the id that the store must have; 0 accepts any store
      */
-    static ArchiveStore open(Places places, String place, long id) throws IOException {
+    static ArchiveStore open(Places places, String place, long id, ArchiveSettings settings) throws IOException {
         ArchiveStore store = places.open(place);
         if (id != 0 && store.id() != id) {
             store.close();
             throw new IOException(
                     store.location() + " is another store now, and not the one that the volume expects there");
+        }
+        try {
+            settings.requireKeyOf(store);
+        } catch (IOException e) {
+            store.close();
+            throw e;
         }
         return store;
     }

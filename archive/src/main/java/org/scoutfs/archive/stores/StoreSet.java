@@ -81,7 +81,12 @@ public final class StoreSet implements AutoCloseable {
 
         /** Opens the store, for a caller that polls whether it is back. */
         public ArchiveStore open(StoreOpener.Places places) throws IOException {
-            return StoreOpener.open(places, place, id);
+            return open(places, ArchiveSettings.NONE);
+        }
+
+        /** Opens the store, and checks that it has the key which the settings name. */
+        public ArchiveStore open(StoreOpener.Places places, ArchiveSettings settings) throws IOException {
+            return StoreOpener.open(places, place, id, settings);
         }
     }
 

@@ -6,8 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.scoutfs.archive.TestKeys;
+import org.scoutfs.archive.stores.KnownStore;
 
 /** Runs one seed. */
 final class ArchiveSimulation {
@@ -44,8 +47,10 @@ final class ArchiveSimulation {
                 if (restore == null) {
                     world.stores = world.tape == null ? stores(world, life.fsid, folder) : world.tape.stores(life.fsid);
                     life.mount();
+                    confirmKeys(world, life);
                 } else {
                     restore.into(life);
+                    confirmKeys(world, life);
                 }
                 // a restored volume may be lost before its agent has done anything
                 if (restore == null || lost == losses || !world.oneIn(4)) {
@@ -91,6 +96,16 @@ final class ArchiveSimulation {
             try (VolumeLife life = new VolumeLife(world, user, 1)) {
                 restore.intoAndRead(life);
                 world.count(Event.RESTORE_FROM_TAPE_ALONE);
+            }
+        }
+    }
+
+    private static void confirmKeys(World world, VolumeLife life) throws Exception {
+        for (SimulatedStore store : world.stores) {
+            if (!store.direct().publicKey().isEmpty()) {
+                KnownStore known = TestKeys.confirmed(store.direct(), store.toString(), store.toString());
+                life.await(life.commands.changeSettings(now -> now.with(
+                        Objects.requireNonNullElse(now.store(known.id()), known).withKey(known.key()))));
             }
         }
     }

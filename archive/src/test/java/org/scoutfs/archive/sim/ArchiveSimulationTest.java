@@ -56,4 +56,10 @@ class ArchiveSimulationTest {
                 : ROUNDS < 2000 ? Event.frequent() : EnumSet.allOf(Event.class);
         SeedRange.run(FIRST, ROUNDS, FEATURES, required, dir);
     }
+
+    @Test
+    @Tag("simulation")
+    void aRangeOfSeedsWithEncryptedStoresFindsNothing() {
+        SeedRange.run(SimulatedStore.FIRST_ENCRYPTED_SEED + FIRST, Math.ceilDiv(ROUNDS, 4), FEATURES, Set.of(), dir);
+    }
 }

@@ -140,7 +140,7 @@ final class FinalPrune {
             LargeName large = LargeName.parse(name);
             if (large != null
                     ? inos.contains(large.ino())
-                    : PackIndex.read(store.objects, store.objects.info(name)).stream()
+                    : PackIndex.read(store.plain(), store.plain().info(name)).stream()
                             .anyMatch(location -> inos.contains(location.name().ino()))) {
                 objects.add(name);
             }

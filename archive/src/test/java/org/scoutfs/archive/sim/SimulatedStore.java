@@ -20,7 +20,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.TestKeys;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.age.AgeChunks;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.MemoryStorage;
@@ -31,6 +33,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.EncryptedStorage;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
@@ -78,6 +81,9 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     final ObjectStorage objects;
+
+    /** From this seed on, the stores in memory are encrypted. */
+    static final long FIRST_ENCRYPTED_SEED = 1_000_000_000;
 
     /** Contents get cold so long after they were written; negative: never. */
     final long coldAfterSeconds;
@@ -230,7 +236,8 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     private void createInMemory(int id, long fsid) throws IOException {
-        NewStore store = new NewStore(id, fsid, !world.oneIn(3));
+        NewStore store = new NewStore(
+                id, fsid, !world.oneIn(3), world.seed >= FIRST_ENCRYPTED_SEED ? TestKeys.KEY.publicKey() : "");
         if (!store.packs()) {
             world.count(Event.UNPACKED_STORE);
         }
@@ -271,7 +278,12 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     Catalog catalog() {
-        return catalog(objects);
+        return catalog(plain());
+    }
+
+    /** Returns the objects as the store's readers see them. */
+    ObjectStorage plain() {
+        return direct.publicKey().isEmpty() ? objects : new EncryptedStorage(objects, TestKeys.KEY, direct.id());
     }
 
     static Catalog catalog(ObjectStorage storage) {
@@ -416,8 +428,14 @@ sealed class SimulatedStore permits TapeStore {
         noteDamage();
     }
 
+    /** Returns the length that an object has without its encryption. */
+    long plainBytes(long stored) {
+        return direct == null || direct.publicKey().isEmpty() ? stored : AgeChunks.plainBytes(stored);
+    }
+
+    /** Counts a read. Encryption may add 128 KiB to each, which does not count. */
     void fetched(long bytes) {
-        fetchedBytes += bytes;
+        fetchedBytes += direct.publicKey().isEmpty() ? bytes : Math.max(0, plainBytes(bytes) - (128 << 10));
         fetchedUntil.put(world.nanos.getAsLong(), fetchedBytes);
     }
 
@@ -431,9 +449,12 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     private void flip(String object, long at) throws IOException {
-        byte[] bytes = objects.get(object);
+        // Below the encryption, a wrong byte would also damage the neighbours in a pack, of which the model knows
+        // nothing.
+        ObjectStorage level = object.startsWith(PackWriter.PREFIX) ? plain() : objects;
+        byte[] bytes = level.get(object);
         bytes[(int) at]++;
-        objects.put(object, bytes);
+        level.put(object, bytes);
     }
 
     /** Notes that the present thread has read an object in order to stage from it. */
@@ -485,7 +506,7 @@ sealed class SimulatedStore permits TapeStore {
     private List<String> segments(CatalogState state) throws IOException {
         String number = "-%08x-%016x-%016x".formatted(state.number(), state.seq(), state.id());
         String text = new String(
-                objects.get("catalog/%s/%012d%s"
+                plain().get("catalog/%s/%012d%s"
                         .formatted(state.thinned() ? "ended" : "states", state.unixSeconds(), number)),
                 UTF_8);
         return text.lines()

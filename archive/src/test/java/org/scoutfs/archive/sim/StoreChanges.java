@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.scoutfs.archive.TestKeys;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.stores.KnownStore;
@@ -42,7 +43,8 @@ final class StoreChanges {
                 false,
                 0,
                 world.seconds());
-        life.await(life.commands.changeSettings(now -> now.with(known)));
+        life.await(life.commands.changeSettings(now -> now.with(
+                known.withKey(TestKeys.confirmed(store.direct(), "", "").key()))));
         store.addedNanos = world.nanos.getAsLong();
         world.count(Event.STORE_ADDED);
     }

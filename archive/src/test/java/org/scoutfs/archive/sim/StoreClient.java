@@ -190,8 +190,9 @@ final class StoreClient implements ObjectStorage {
         }
         objects.put(name, contents);
         store.changed(name);
-        store.storedBytes +=
-                SimulatedStore.isContents(name) && !name.contains(StoreStamps.FOLDER) ? contents.length : 0;
+        store.storedBytes += SimulatedStore.isContents(name) && !name.contains(StoreStamps.FOLDER)
+                ? store.plainBytes(contents.length)
+                : 0;
         failIf(isFlaky(), Event.REPLY_LOST);
     }
 

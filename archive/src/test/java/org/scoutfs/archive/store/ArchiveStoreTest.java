@@ -442,7 +442,7 @@ class ArchiveStoreTest {
 
     @Test
     void aStoreOfALaterVersionIsRefused() throws IOException {
-        Files.writeString(root.resolve("store"), "scoutfs-archive 7 anything\n");
+        Files.writeString(root.resolve("store"), "scoutfs-archive 8 anything\n");
         assertThatThrownBy(this::open).hasMessageContaining("it is of version 7, use a newer scoutfs");
     }
 }

@@ -302,6 +302,15 @@ public final class TapeFixture {
         places.add(directory.resolve(name));
     }
 
+    public void addEncryptedStore(String name) throws Exception {
+        ids += 2;
+        Path place = directory.resolve(name);
+        new NewStore(ids, volume.fsid(), true, TestKeys.KEY.publicKey()).create(new DirectoryStorage(place, 1));
+        places.add(place);
+        KnownStore known = TestKeys.confirmed(ArchiveStore.open(place, 1), name, place.toString());
+        ArchiveSettings.change(volume, host.clock(), settings -> settings.with(known));
+    }
+
     public Agent agent(int node, boolean once) throws IOException {
         return agent(node, once, _ -> volume(node), nodes.get(node).host);
     }

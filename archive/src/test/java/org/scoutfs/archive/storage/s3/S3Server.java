@@ -68,6 +68,8 @@ public final class S3Server implements AutoCloseable {
                         ACCESS_KEY,
                         "MINIO_ROOT_PASSWORD",
                         SECRET_KEY,
+                        "MINIO_KMS_SECRET_KEY",
+                        "test:" + "A".repeat(43) + "=",
                         "MINIO_BROWSER",
                         "off",
                         "MINIO_UPDATE",

@@ -66,11 +66,20 @@ final class AgedSite {
     }
 
     void build() throws Exception {
+        build(false);
+    }
+
+    /** @param encrypted whether the heir is encrypted */
+    void build(boolean encrypted) throws Exception {
         site.addStore("A", 3, 40 * TapeFixture.MIB, RepackSite.LIMITS);
         site.addDirectoryStore("old");
         change(List.of("inherited", "inherited-large"), List.of());
         change(List.of(), List.of("inherited", "inherited-large"));
-        site.addDirectoryStore("heir");
+        if (encrypted) {
+            site.addEncryptedStore("heir");
+        } else {
+            site.addDirectoryStore("heir");
+        }
         List<String> dead = List.of("a", "b", "c", "d");
         change(Stream.concat(dead.stream(), Stream.of("moved")).toList(), List.of());
         change(List.of("kept", "kept-large", "removed", "removed-large"), dead);

@@ -35,18 +35,30 @@ class ControlObjectSweepTest {
 
     @TestFactory
     List<DynamicTest> sweep() throws Exception {
+        return cases(false);
+    }
+
+    @TestFactory
+    List<DynamicTest> sweepOfAnEncryptedStore() throws Exception {
+        return cases(true).stream()
+                .filter(one -> one.getDisplayName().contains(" heir/"))
+                .toList();
+    }
+
+    private List<DynamicTest> cases(boolean encrypted) throws Exception {
         List<DynamicTest> cases = new ArrayList<>();
         Path root = emptyRoot();
         AgedSite model = new AgedSite(root);
         model.site.run(() -> {
-            model.build();
+            model.build(encrypted);
             for (Path object : model.controlObjects()) {
                 Path name = root.relativize(object);
                 int position = model.controlObjects().indexOf(object);
                 byte[] bytes = Files.readAllBytes(object);
                 for (Fault fault : Fault.values()) {
                     if (fault != Fault.OLDER || !Arrays.equals(bytes, model.first.getOrDefault(object, bytes))) {
-                        cases.add(DynamicTest.dynamicTest(fault + " " + name, () -> run(name, position, fault)));
+                        cases.add(DynamicTest.dynamicTest(
+                                fault + " " + name, () -> run(name, position, fault, encrypted)));
                     }
                 }
             }
@@ -66,11 +78,11 @@ class ControlObjectSweepTest {
         return root;
     }
 
-    private void run(Path name, int position, Fault fault) throws Exception {
+    private void run(Path name, int position, Fault fault, boolean encrypted) throws Exception {
         Path root = emptyRoot();
         AgedSite aged = new AgedSite(root);
         aged.site.run(() -> {
-            aged.build();
+            aged.build(encrypted);
             // Segments and states have random ids, so an object is found by its position.
             Path object = aged.controlObjects().get(position);
             assertThat(object).hasParentRaw(root.resolve(name).getParent());

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
 import org.scoutfs.archive.past.ExpiredSum;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.restore.ContentsAhead;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
@@ -79,27 +81,36 @@ final class StateFiles implements EarlierFiles {
 
     @Override
     public void names(long directory, Names names) throws FsException, IOException {
+        names(directory, (_, _) -> true, names);
+    }
+
+    @Override
+    public void names(long directory, BiPredicate<byte[], Long> wanted, Names names) throws FsException, IOException {
         List<Entry> files = new ArrayList<>();
         plan.lookup().entries(directory, entry -> {
             if (entry.type() == DirentType.DIRECTORY.code()) {
-                return names(directory, files, names) && names.name(entry.name(), plan.ino(directory, entry));
+                return names(directory, files, wanted, names) && names.name(entry.name(), plan.ino(directory, entry));
             }
             files.add(entry);
-            return files.size() < WINDOW || names(directory, files, names);
+            return files.size() < WINDOW || names(directory, files, wanted, names);
         });
-        boolean _ = names(directory, files, names);
+        boolean _ = names(directory, files, wanted, names);
     }
 
     /**
      * Passes a batch of entries that are not directories to the visitor, and clears the list. Returns whether to
      * continue.
      */
-    private boolean names(long directory, List<Entry> files, Names names) throws FsException, IOException {
+    private boolean names(long directory, List<Entry> files, BiPredicate<byte[], Long> wanted, Names names)
+            throws FsException, IOException {
         SequencedMap<Long, Choice> chosen = new LinkedHashMap<>();
         try {
             for (Entry entry : files) {
                 long ino = plan.ino(directory, entry);
-                Optional.ofNullable(plan.file(ino)).ifPresent(file -> chosen.put(ino, file));
+                Optional.ofNullable(plan.file(ino))
+                        .filter(file ->
+                                wanted.test(entry.name(), file.inode().item().size()))
+                        .ifPresent(file -> chosen.put(ino, file));
             }
         } catch (FsException | IOException e) {
             // The error recurs when that file is restored, and the other files are still restored.
@@ -116,6 +127,13 @@ final class StateFiles implements EarlierFiles {
             ahead = null;
             files.clear();
         }
+    }
+
+    @Override
+    public List<ArchiveRecord> records(long ino) throws FsException, IOException {
+        return Objects.requireNonNull(plan.file(ino)).copies().stream()
+                .map(ContentsChoice.Copy::record)
+                .toList();
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.cli.ioctl.IoctlFile;
@@ -119,6 +120,11 @@ final class Calls implements AutoCloseable {
     /** As the other, of an open file. */
     int pin(int fd) throws FsException {
         return (int) checked(OPENAT.call(HERE, pathOf(fd), OpenFlags.O_PATH | OpenFlags.O_CLOEXEC, 0));
+    }
+
+    /** Opens a pinned regular file for reading. The caller closes it. */
+    int reopen(int fd) throws FsException {
+        return (int) checked(OPENAT.call(HERE, pathOf(fd), OpenFlags.O_RDONLY | OpenFlags.O_CLOEXEC, 0));
     }
 
     /** As {@link #pin(int, byte[])}, of a path with slashes. No symbolic link on the way is followed. */
@@ -264,6 +270,12 @@ final class Calls implements AutoCloseable {
         checked(MKDIRAT.call(dir, text(name, path), mode));
     }
 
+    /** Returns false if the name is taken. */
+    boolean mkdirIfFree(int dir, byte[] path, int mode) throws FsException {
+        long result = MKDIRAT.call(dir, text(name, path), mode);
+        return result != -Errno.EEXIST.number() && checked(result) == 0;
+    }
+
     void symlink(byte[] target, int dir, byte[] path) throws FsException {
         checked(SYMLINKAT.call(text(other, target), dir, text(name, path)));
     }
@@ -285,12 +297,12 @@ final class Calls implements AutoCloseable {
         checked(RENAMEAT.call(dir, text(other, from), dir, text(name, to)));
     }
 
-    /** EEXIST if the new name is taken. Not for directories. */
-    void renameNoReplace(int dir, byte[] from, byte[] to) throws FsException {
-        long result = RENAMEAT2.call(dir, text(other, from), dir, text(name, to), RENAME_NOREPLACE, 0, 0);
+    /** EEXIST if the new name is taken. A directory needs a file system with RENAME_NOREPLACE. */
+    void renameNoReplace(int dir, byte[] from, int toDir, byte[] to) throws FsException {
+        long result = RENAMEAT2.call(dir, text(other, from), toDir, text(name, to), RENAME_NOREPLACE, 0, 0);
         if (result == -Errno.EINVAL.number()) {
             // the file system lacks the flag, as NFS does
-            checked(LINKAT.call(dir, other.address(), dir, name.address(), 0, 0, 0));
+            checked(LINKAT.call(dir, other.address(), toDir, name.address(), 0, 0, 0));
             unlink(dir, from);
         } else {
             checked(result);
@@ -326,6 +338,16 @@ final class Calls implements AutoCloseable {
 
     boolean hasXattr(int fd, byte[] attribute) throws FsException {
         return GETXATTR.call(pathOf(fd), text(name, attribute), 0, 0) > 0;
+    }
+
+    /** Returns null if the attribute is missing or cannot be read. */
+    byte @Nullable [] xattr(int fd, byte[] attribute) throws FsException {
+        long n = GETXATTR.call(pathOf(fd), text(name, attribute), value.address(), value.byteSize());
+        return n < 0 ? null : value.asSlice(0, n).toArray(JAVA_BYTE);
+    }
+
+    boolean supportsXattr(int fd, byte[] attribute) throws FsException {
+        return GETXATTR.call(pathOf(fd), text(name, attribute), 0, 0) != -Errno.EOPNOTSUPP.number();
     }
 
     void removeXattr(int fd, byte[] attribute) throws FsException {

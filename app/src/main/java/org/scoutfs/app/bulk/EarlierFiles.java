@@ -2,7 +2,9 @@ package org.scoutfs.app.bulk;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
@@ -35,6 +37,19 @@ public interface EarlierFiles {
     Inode inode(long ino) throws FsException, IOException;
 
     void names(long directory, Names names) throws FsException, IOException;
+
+    /**
+     * Visits the names in a directory. It reads ahead the contents of only those files whose names and sizes
+     * {@code wanted} accepts.
+     */
+    default void names(long directory, BiPredicate<byte[], Long> wanted, Names names) throws FsException, IOException {
+        names(directory, names);
+    }
+
+    /** Returns the records of the contents that a file gets; none if they are not known. */
+    default List<ArchiveRecord> records(long ino) throws FsException, IOException {
+        return List.of();
+    }
 
     /** Which contents a file gets; {@link #inode} has their size and time. */
     Outcome outcome(long ino) throws FsException, IOException;

@@ -1,5 +1,6 @@
 package org.scoutfs.app.bulk;
 
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 import picocli.CommandLine.Command;
@@ -20,6 +21,12 @@ public final class EarlierFilesCommand extends RestoringCommand {
     @Option(names = "--force")
     private boolean force;
 
+    @Option(names = "--dry-run")
+    private boolean dryRun;
+
+    @Option(names = "--move-later")
+    private @Nullable String aside;
+
     /**
      * @param name of the copy; empty if the directory itself gets the entries
      * @param ino of the file or directory
@@ -33,7 +40,7 @@ public final class EarlierFilesCommand extends RestoringCommand {
 
     @Override
     protected void restoreAll() throws FsException {
-        restore(files, ino, into, name, force, clock);
+        restore(files, ino, into, name, new RestoreMode(force, true, dryRun, aside), clock);
     }
 
     @Override

@@ -57,6 +57,37 @@ final class LocalAttributes {
         }
     }
 
+    /** Whether a file has just these extended attributes, as far as its file system supports them. */
+    boolean hasXattrs(int fd, List<Xattr> wanted) throws FsException {
+        for (Xattr xattr : wanted) {
+            if (isCompared(xattr)
+                    && !Arrays.equals(calls.xattr(fd, xattr.name()), xattr.value())
+                    && calls.supportsXattr(fd, xattr.name())) {
+                return false;
+            }
+        }
+        return otherXattrs(fd, wanted).isEmpty();
+    }
+
+    void removeOtherXattrs(int fd, List<Xattr> wanted) throws FsException {
+        for (Xattr other : otherXattrs(fd, wanted)) {
+            calls.removeXattr(fd, other.name());
+        }
+    }
+
+    private List<Xattr> otherXattrs(int fd, List<Xattr> wanted) throws FsException {
+        return calls.xattrs(fd).stream()
+                .filter(LocalAttributes::isCompared)
+                .filter(other -> wanted.stream().noneMatch(xattr -> Arrays.equals(xattr.name(), other.name())))
+                .toList();
+    }
+
+    /** The attributes of ScoutFS itself describe the present file. */
+    private static boolean isCompared(Xattr xattr) {
+        String name = new String(xattr.name(), StandardCharsets.ISO_8859_1);
+        return !name.startsWith("scoutfs.") && !name.startsWith("trusted.scoutfs.");
+    }
+
     /** Whether owner and permissions are those that a copy made by this process would have. */
     boolean match(FileStat there, FileStat wanted) {
         int compared = root ? Modes.PERMISSIONS : Modes.PERMISSIONS & ~(Modes.S_ISUID | Modes.S_ISGID);

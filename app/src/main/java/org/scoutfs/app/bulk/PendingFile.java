@@ -113,7 +113,7 @@ final class PendingFile implements AutoCloseable {
         if (temporary == null) {
             calls.link(pinned, dir, name);
         } else {
-            calls.renameNoReplace(dir, temporary, name);
+            calls.renameNoReplace(dir, temporary, dir, name);
             temporary = null;
         }
     }

@@ -3,10 +3,15 @@ package org.scoutfs.app.bulk;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.FuseAccess;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.bulk.FileStat;
@@ -15,6 +20,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.libc.PageMemory;
 
 /**
@@ -32,43 +38,8 @@ final class RestoredTree implements AutoCloseable {
     private static final int OWNER_ALL = 0700;
     private static final int MISSING = -1;
 
-    /** What the user has to know about a name that has not failed. */
-    enum Note {
-        CONTENTS("it differs from the archived file"),
-        ATTRIBUTES("its owner or permissions differ"),
-        TYPE("it is of another type than in the archive"),
-        OUTDATED(Outcome.EARLIER_VERSION.text()),
-        INTERIM(Outcome.INTERIM.text()),
-        PREDECESSOR(Outcome.EARLIER_FILE.text()),
-        RETENTION("it was under retention, which only root can set, and only on a ScoutFS volume of format 2");
-
-        private final String text;
-
-        Note(String text) {
-            this.text = text;
-        }
-
-        String text() {
-            return text;
-        }
-
-        boolean isKept() {
-            return this == CONTENTS || this == ATTRIBUTES || this == TYPE;
-        }
-
-        /** Null for the contents that a file had, and if it gets none. */
-        static @Nullable Note of(Outcome outcome) {
-            return switch (outcome) {
-                case EARLIER_VERSION -> OUTDATED;
-                case INTERIM -> Note.INTERIM;
-                case EARLIER_FILE -> PREDECESSOR;
-                case EXACT, DAMAGED, ABSENT, UNFILLED -> null;
-            };
-        }
-    }
-
     /**
-     * An open directory.
+     * An open directory. In a dry run, its descriptor is {@link #MISSING} if it would be made.
      *
      * @param path from the top: empty, or with a slash at its end
      * @param ino in its file system
@@ -92,26 +63,37 @@ final class RestoredTree implements AutoCloseable {
     private final HardLinks links = new HardLinks();
     private final EarlierFiles files;
     private final String into;
-    private final boolean force;
+    private final RestoreMode mode;
+    private final PresentContents present;
+    private final LaterNames later;
     private final BatchReport made;
     private final Report report;
-    private final BiConsumer<Note, String> notes;
+    private final BiConsumer<NameNote, String> notes;
     private final ColdFiles cold;
     private final RetainedFiles retained;
     private final int top;
 
+    /** The replaced files that still have other names, by their inode numbers. */
+    private final Map<Long, CutLink> cutLinks = new LinkedHashMap<>();
+
+    /** For each file of today that has several names, the archived inode that it has been taken for. */
+    private final Map<Long, Long> takenFor = new HashMap<>();
+
+    private record CutLink(String path, int names) {}
+
     RestoredTree(
             EarlierFiles files,
             String into,
-            boolean force,
+            RestoreMode mode,
             BatchReport made,
             Report report,
-            BiConsumer<Note, String> notes,
+            BiConsumer<NameNote, String> notes,
             ColdFiles cold)
             throws FsException {
         this.files = files;
         this.into = into;
-        this.force = force;
+        this.mode = mode;
+        this.present = new PresentContents(calls, files, buffer);
         this.made = made;
         this.report = report;
         this.notes = notes;
@@ -124,7 +106,8 @@ final class RestoredTree implements AutoCloseable {
                     "cannot open the directory '" + into + "': " + e.errno().text(),
                     e);
         }
-        this.retained = new RetainedFiles(calls, top, path -> notes.accept(Note.RETENTION, into + "/" + path));
+        this.later = new LaterNames(calls, top, into, mode, report, notes);
+        this.retained = new RetainedFiles(calls, top, path -> notes.accept(NameNote.RETENTION, into + "/" + path));
     }
 
     /** Restores an inode, and all that is in it, under this name. Without a name, only what is in it. */
@@ -133,12 +116,13 @@ final class RestoredTree implements AutoCloseable {
                 top, "", attributes.handsOnAcl(top), calls.stat(top).stat().ino(), null);
         try {
             if (name.length == 0) {
-                attempt(into, () -> restoreNames(dir, ino));
+                attempt(into, () -> restoreNames(dir, ino, true));
             } else {
                 restore(dir, name, ino);
             }
             cold.await();
         } finally {
+            cutLinks.values().forEach(link -> notes.accept(NameNote.CUT_LINK, link.path));
             retained.finish();
         }
     }
@@ -186,11 +170,34 @@ final class RestoredTree implements AutoCloseable {
             throw new FsException(Errno.EINVAL, "the catalog has a name that no file can have");
         }
         Item item = Item.bare(name, inode.stat(), DEVICE).withXattrs(KeptXattrs.of(inode.xattrs()));
+        Directory in = makeWay(dir, item);
         if (inode.stat().isDirectory()) {
-            directory(dir, item, ino);
+            directory(in, item, ino);
         } else {
             Item whole = inode.target() == null ? item : item.withData(MemorySegment.ofArray(inode.target()));
-            file(dir, whole, ino, inode.retention());
+            file(in, whole, ino, inode.retention());
+        }
+    }
+
+    /**
+     * Moves a directory aside that has taken the name of a file, or the reverse, if later names are moved. Returns the
+     * parent as it is then.
+     */
+    private Directory makeWay(Directory dir, Item item) throws FsException {
+        FileStat there = mode.aside() == null ? null : statIfThere(dir, item.name());
+        if (there == null || there.isDirectory() == item.stat().isDirectory()) {
+            return dir;
+        }
+        later.add(dir.fd, dir.path, item.name());
+        return mode.dryRun() ? new Directory(MISSING, dir.path, false, 0, null) : dir;
+    }
+
+    private @Nullable FileStat statIfThere(Directory dir, byte[] name) {
+        try {
+            return dir.fd == MISSING ? null : calls.stat(dir.fd, name).stat();
+        } catch (FsException e) {
+            // Any other error than a missing name recurs when the name is restored.
+            return null;
         }
     }
 
@@ -216,40 +223,55 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    private void restoreNames(Directory dir, long ino) throws FsException, IOException {
-        files.names(ino, (child, childIno) -> {
+    private void restoreNames(Directory dir, long ino, boolean existed) throws FsException, IOException {
+        if (existed && mode.listsLater()) {
+            attempt(into + "/" + dir.path, () -> later.find(dir.fd, dir.path, files, ino));
+        }
+        BiPredicate<byte[], Long> needsContents = (child, size) -> {
+            FileStat there = existed ? statIfThere(dir, child) : null;
+            return !mode.dryRun() && (there == null || mode.force() && there.size() != size);
+        };
+        files.names(ino, needsContents, (child, childIno) -> {
             restore(dir, child, childIno);
             return !report.isStopped();
         });
     }
 
     private void directory(Directory parent, Item item, long ino) throws FsException, IOException {
-        boolean created = mkdir(parent, item.name());
+        if (mode.dryRun() && statIfThere(parent, item.name()) == null) {
+            notes.accept(NameNote.MISSING, shown(parent, item.name()));
+            restoreNames(new Directory(MISSING, parent.pathOf(item.name()) + "/", false, 0, null), ino, false);
+            made.add(item.stat(), false);
+            return;
+        }
+        boolean created = !mode.dryRun() && calls.mkdirIfFree(parent.fd, item.name(), OWNER_ALL);
+        boolean resets = created || mode.force() && !mode.dryRun();
         int fd = calls.pin(parent.fd, item.name());
         try {
             FileStat there = calls.stat(fd).stat();
             if (!there.isDirectory()) {
-                if (force) {
+                if (mode.force()) {
                     throw new FsException(Errno.ENOTDIR);
                 }
-                notes.accept(Note.TYPE, shown(parent, item.name()));
+                notes.accept(NameNote.TYPE, shown(parent, item.name()));
                 return;
             }
-            if (created || force) {
+            NameNote difference = resets ? null : attributeDifference(fd, there, item);
+            if (resets) {
                 prepare(fd, parent, item);
-            } else if (!attributes.match(there, item.stat())) {
-                notes.accept(Note.ATTRIBUTES, shown(parent, item.name()));
+            } else if (difference != null) {
+                notes.accept(mode.force() ? NameNote.RESET : difference, shown(parent, item.name()));
             }
             Directory dir = new Directory(
                     fd,
                     parent.pathOf(item.name()) + "/",
                     attributes.handsOnAcl(fd),
                     there.ino(),
-                    created || force ? item.stat() : null);
+                    resets ? item.stat() : null);
             try {
-                restoreNames(dir, ino);
+                restoreNames(dir, ino, !created);
             } finally {
-                if (created || force) {
+                if (resets) {
                     attributes.apply(fd, item.stat(), List.of());
                 }
             }
@@ -259,23 +281,10 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    /** @return false if the name is taken */
-    private boolean mkdir(Directory parent, byte[] name) throws FsException {
-        try {
-            calls.mkdir(parent.fd, name, OWNER_ALL);
-            return true;
-        } catch (FsException e) {
-            if (e.errno() != Errno.EEXIST) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
     /** Gives a directory its attributes, but lets its owner fill it. A failure does not keep its files back. */
     private void prepare(int fd, Directory parent, Item item) {
         try {
-            attributes.removeOtherAcls(fd, item.xattrs());
+            attributes.removeOtherXattrs(fd, item.xattrs());
             attributes.apply(fd, item.stat(), item.xattrs());
             allowFilling(fd);
         } catch (FsException e) {
@@ -284,9 +293,9 @@ final class RestoredTree implements AutoCloseable {
     }
 
     private void allowFilling(int directory) throws FsException {
-        int mode = calls.stat(directory).stat().mode() & Modes.PERMISSIONS;
-        if ((mode & OWNER_ALL) != OWNER_ALL && !FuseAccess.isRoot()) {
-            calls.chmod(directory, mode | OWNER_ALL);
+        int bits = calls.stat(directory).stat().mode() & Modes.PERMISSIONS;
+        if ((bits & OWNER_ALL) != OWNER_ALL && !FuseAccess.isRoot()) {
+            calls.chmod(directory, bits | OWNER_ALL);
         }
     }
 
@@ -294,42 +303,110 @@ final class RestoredTree implements AutoCloseable {
         HardLinks.Copy copy = links.find(item);
         int fd = pinIfThere(dir.fd, item.name());
         boolean exists = fd != MISSING;
-        Note difference;
+        NameNote difference;
         try {
-            difference = exists ? difference(fd, item) : null;
+            difference = exists ? difference(fd, item, ino) : NameNote.MISSING;
+            if (exists
+                    && mode.force()
+                    && mode.exact()
+                    && difference != NameNote.CONTENTS
+                    && !hasRightLinks(fd, copy, ino)) {
+                difference = NameNote.LINKS;
+            }
+            if (difference != null && exists && !mode.force()) {
+                notes.accept(difference, shown(dir, item.name()));
+                return;
+            }
+            if (difference != null && !retention && mayReset(fd, item, ino, difference)) {
+                reset(dir, fd, item);
+            } else if (difference != null) {
+                replace(dir, exists ? calls.stat(fd).stat() : null, item, copy, ino, retention);
+            }
         } finally {
             Calls.close(fd);
         }
-        if (difference != null && !force) {
-            notes.accept(difference, shown(dir, item.name()));
-            return;
+        made.add(item.stat(), difference == null);
+        if (copy == null) {
+            links.remember(item, () -> ByteText.encode(dir.pathOf(item.name())), 0);
         }
-        boolean unchanged = exists && difference == null;
-        if (!unchanged) {
-            Note outdated = Note.of(files.outcome(ino));
-            if (outdated != null && exists) {
-                throw new IOException("not replaced: " + outdated.text());
-            }
-            long madeIno = put(dir, item, ino, copy, exists);
-            if (outdated != null) {
-                notes.accept(outdated, shown(dir, item.name()));
-            }
+    }
+
+    /** Whether a file is the one that an earlier name of the same inode has got, and not that of another inode. */
+    private boolean hasRightLinks(int fd, HardLinks.@Nullable Copy copy, long ino) throws FsException {
+        FileStat there = calls.stat(fd).stat();
+        if (copy == null) {
+            return there.nlink() < 2 || takenFor.computeIfAbsent(there.ino(), _ -> ino) == ino;
+        }
+        FileStat first = statIfThere(new Directory(top, "", false, 0, null), copy.path());
+        return first != null && first.ino() == there.ino();
+    }
+
+    /**
+     * Whether a file with the right contents may get its attributes back in place. A file that another user has put
+     * there is replaced, because that user may still have it open.
+     */
+    private boolean mayReset(int fd, Item item, long ino, NameNote difference) throws FsException, IOException {
+        if (!List.of(NameNote.ATTRIBUTES, NameNote.XATTRS, NameNote.TIME).contains(difference)
+                || files.outcome(ino) != Outcome.EXACT
+                || files.records(ino).isEmpty()) {
+            return false;
+        }
+        FileStat there = calls.stat(fd).stat();
+        return there.nlink() <= item.stat().nlink()
+                && (there.uid() == item.stat().uid() || there.ino() == ino)
+                && (FuseAccess.isRoot() || there.uid() == MountCalls.geteuid())
+                && (item.stat().mode() & (Modes.S_ISUID | Modes.S_ISGID)) == 0;
+    }
+
+    private void reset(Directory dir, int fd, Item item) throws FsException {
+        if (mode.dryRun()) {
+            notes.accept(NameNote.RESET, shown(dir, item.name()));
+        } else {
+            attributes.removeOtherXattrs(fd, item.xattrs());
+            attributes.apply(fd, item.stat(), item.xattrs());
+        }
+    }
+
+    /** @param there the file that has the name now, if any */
+    private void replace(
+            Directory dir,
+            @Nullable FileStat there,
+            Item item,
+            HardLinks.@Nullable Copy copy,
+            long ino,
+            boolean retention)
+            throws FsException, IOException {
+        String path = shown(dir, item.name());
+        Outcome outcome = files.outcome(ino);
+        NameNote outdated = NameNote.of(outcome);
+        if (outdated != null && there != null) {
+            throw new IOException("not replaced: " + outdated.text());
+        }
+        if (!mode.dryRun()) {
+            long madeIno = put(dir, item, ino, copy, there != null);
             if (retention) {
                 retained.add(
                         dir.pathOf(item.name()),
                         madeIno,
                         copy == null ? item.stat().nlink() - 1 : copy.missing() - 1);
             }
+        } else if (outdated == null && outcome != Outcome.EXACT) {
+            throw new IOException(outcome.text());
         }
-        made.add(item.stat(), unchanged);
-        if (copy == null) {
-            links.remember(item, () -> ByteText.encode(dir.pathOf(item.name())), 0);
+        if (outdated != null || mode.dryRun()) {
+            notes.accept(outdated != null ? outdated : there == null ? NameNote.MISSING : NameNote.REPLACED, path);
+        }
+        if (there != null && mode.exact()) {
+            cutLinks.compute(there.ino(), (_, known) -> {
+                int left = (known == null ? there.nlink() : Math.min(known.names, there.nlink())) - 1;
+                return left > 0 ? new CutLink(path, left) : null;
+            });
         }
     }
 
     private int pinIfThere(int dir, byte[] path) throws FsException {
         try {
-            return calls.pin(dir, path);
+            return dir == MISSING ? MISSING : calls.pin(dir, path);
         } catch (FsException e) {
             if (e.errno() != Errno.ENOENT) {
                 throw e;
@@ -339,18 +416,28 @@ final class RestoredTree implements AutoCloseable {
     }
 
     /** Null if an open file is as the item. */
-    private @Nullable Note difference(int fd, Item item) throws FsException {
+    private @Nullable NameNote difference(int fd, Item item, long ino) throws FsException, IOException {
         FileStat there = calls.stat(fd).stat();
-        if (there.isDirectory() && force) {
+        if (there.isDirectory() && mode.force()) {
             throw new FsException(Errno.EISDIR);
         }
         if (there.type() != item.stat().type()) {
-            return Note.TYPE;
+            return NameNote.TYPE;
         }
-        if (!attributes.isCopy(fd, there, item.stat(), item.data())) {
-            return Note.CONTENTS;
+        boolean looksEqual = attributes.isCopy(fd, there, item.stat(), item.data());
+        List<ArchiveRecord> records =
+                there.size() == item.stat().size() && (looksEqual || mode.force()) ? files.records(ino) : List.of();
+        if (records.isEmpty() ? !looksEqual : !present.areEqual(fd, ino, records)) {
+            return NameNote.CONTENTS;
         }
-        return attributes.match(there, item.stat()) ? null : Note.ATTRIBUTES;
+        return looksEqual ? attributeDifference(fd, there, item) : NameNote.TIME;
+    }
+
+    private @Nullable NameNote attributeDifference(int fd, FileStat there, Item item) throws FsException {
+        if (!attributes.match(there, item.stat())) {
+            return NameNote.ATTRIBUTES;
+        }
+        return !mode.exact() || attributes.hasXattrs(fd, item.xattrs()) ? null : NameNote.XATTRS;
     }
 
     /**
@@ -376,7 +463,9 @@ final class RestoredTree implements AutoCloseable {
                 }
             } else {
                 file.share(calls.pinBelow(top, copy.path()));
-                if (difference(file.descriptor(), item) != null) {
+                FileStat first = calls.stat(file.descriptor()).stat();
+                if (!attributes.isCopy(file.descriptor(), first, item.stat(), item.data())
+                        || !attributes.match(first, item.stat())) {
                     throw new IOException("its other name '" + ByteText.decode(copy.path())
                             + "' was changed meanwhile; repeat the command");
                 }
@@ -404,6 +493,7 @@ final class RestoredTree implements AutoCloseable {
 
     @Override
     public void close() {
+        later.close();
         Calls.close(top);
         calls.close();
         arena.close();

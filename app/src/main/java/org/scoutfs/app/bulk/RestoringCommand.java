@@ -21,6 +21,7 @@ public abstract class RestoringCommand extends BulkCommand {
     public static final int KEPT = 3;
 
     private long kept;
+    private long later;
 
     /** Calls {@link #restore} for each file or tree. */
     protected abstract void restoreAll() throws FsException, IOException;
@@ -40,19 +41,27 @@ public abstract class RestoringCommand extends BulkCommand {
      */
     protected final void restore(EarlierFiles files, long ino, String into, byte[] name, boolean force, HostClock clock)
             throws FsException {
+        restore(files, ino, into, name, new RestoreMode(force, false, false, null), clock);
+    }
+
+    final void restore(EarlierFiles files, long ino, String into, byte[] name, RestoreMode mode, HostClock clock)
+            throws FsException {
         String path = name.length == 0 ? into : into + "/" + ByteText.decode(name);
         long keptBefore = kept;
         long failedBefore = failures();
         BatchReport made = new BatchReport(path, BulkOrder.WRITE, this);
         ColdFiles cold = new ColdFiles(clock, this, this::notice);
-        try (RestoredTree tree = new RestoredTree(files, into, force, made, this, this::note, cold)) {
+        try (RestoredTree tree =
+                new RestoredTree(files, into, mode, made, this, (note, at) -> note(note, at, mode.dryRun()), cold)) {
             tree.restore(name, ino);
         }
         boolean allFailed = made.isEmpty() && failures() > failedBefore;
         row(new Row() {
             @Override
             public String text() {
-                return allFailed ? "could not restore '" + path + "'\n" : made.text("restored ", path, "");
+                return allFailed
+                        ? "could not restore '" + path + "'\n"
+                        : made.text(mode.dryRun() ? "would restore " : "restored ", path, "");
             }
 
             @Override
@@ -68,12 +77,13 @@ public abstract class RestoringCommand extends BulkCommand {
         row(row);
     }
 
-    private void note(RestoredTree.Note note, String path) {
+    private void note(NameNote note, String path, boolean dryRun) {
+        later += note == NameNote.LATER ? 1 : 0;
         kept += note.isKept() ? 1 : 0;
-        String line = (note.isKept() ? "kept '" : "restored '") + path + "': " + note.text() + "\n";
+        String line = note.verb(dryRun) + " '" + path + "': " + note.text() + "\n";
         row(NamedValues.shownAs(line)
                 .text("path", path)
-                .text("result", note.isKept() ? "kept" : "restored")
+                .text("result", note.verb(dryRun))
                 .text("reason", note.name().toLowerCase(Locale.ROOT)));
     }
 
@@ -85,6 +95,10 @@ public abstract class RestoringCommand extends BulkCommand {
 
     @Override
     final int exitCode() {
+        if (later > 0) {
+            notice(Counted.of(later, "name that came later stays", "names that came later stay")
+                    + "; --force with --move-later DIR moves them aside");
+        }
         if (kept == 0) {
             return 0;
         }

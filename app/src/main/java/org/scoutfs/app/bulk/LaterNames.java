@@ -1,0 +1,141 @@
+package org.scoutfs.app.bulk;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.scoutfs.archive.catalog.SortedLines;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+
+/**
+ * Names what a restored tree has and its state has not, and moves it aside if that is wanted. It deletes and replaces
+ * nothing. Not thread-safe.
+ */
+final class LaterNames implements AutoCloseable {
+    private static final long MEMORY_BYTES = 16 << 20;
+    private static final byte[] DOT = {'.'};
+    private static final byte[] DOTS = {'.', '.'};
+
+    private final Calls calls;
+    private final RestoreMode mode;
+    private final Report report;
+    private final BiConsumer<NameNote, String> notes;
+    private final String into;
+    private final int aside;
+
+    /** The directory for later names, and those above it. They may lie within the tree, and must stay. */
+    private final List<Calls.Found> wayAside = new ArrayList<>();
+
+    LaterNames(Calls calls, int top, String into, RestoreMode mode, Report report, BiConsumer<NameNote, String> notes)
+            throws FsException {
+        this.calls = calls;
+        this.into = into;
+        this.mode = mode;
+        this.report = report;
+        this.notes = notes;
+        String path = mode.aside();
+        try {
+            this.aside = path == null ? -1 : calls.openDirectory(Calls.HERE, ByteText.encode(path + "/"));
+        } catch (FsException e) {
+            throw new FsException(
+                    e.errno(),
+                    "cannot open the directory '" + path + "': " + e.errno().text(),
+                    e);
+        }
+        for (String up = "."; aside >= 0 && !isOnTheWay(calls.stat(aside, ByteText.encode(up))); up += "/..") {
+            wayAside.add(calls.stat(aside, ByteText.encode(up)));
+        }
+        if (aside >= 0
+                && (wayAside.getFirst().device() != calls.stat(top).device()
+                        || wayAside.getFirst().isSame(calls.stat(top)))) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "later names cannot be moved into '" + path + "'",
+                    new Advice("make a new directory in the file system of '" + into + "'"));
+        }
+    }
+
+    private boolean isOnTheWay(Calls.Found directory) {
+        return wayAside.stream().anyMatch(directory::isSame);
+    }
+
+    /**
+     * Handles the later names in one directory. If the state's names cannot all be read, it handles none.
+     *
+     * @param path of the directory from the top: empty, or with a slash at its end
+     */
+    void find(int pinned, String path, EarlierFiles files, long ino) throws FsException, IOException {
+        if (aside >= 0 && wayAside.getFirst().isSame(calls.stat(pinned))) {
+            return;
+        }
+        int dir = calls.openDirectory(pinned, DOT);
+        try (SortedLines known = new SortedLines(MEMORY_BYTES)) {
+            known.add(line(DOT));
+            known.add(line(DOTS));
+            files.names(ino, (_, _) -> false, (name, _) -> {
+                known.add(line(name));
+                return true;
+            });
+            for (List<Calls.Name> some = calls.names(dir);
+                    !some.isEmpty() && !report.isStopped();
+                    some = calls.names(dir)) {
+                for (Calls.Name entry : some) {
+                    try {
+                        if (known.startingWith(line(entry.name())).isEmpty()
+                                && !isOnTheWay(calls.stat(dir, entry.name()))) {
+                            add(dir, path, entry.name());
+                        }
+                    } catch (FsException e) {
+                        report.failed(
+                                into + "/" + path + ByteText.decode(entry.name()),
+                                e.errno(),
+                                "it came later, and stays"
+                                        + (e.errno() == Errno.EEXIST ? "; give --move-later a new directory" : ""));
+                    }
+                }
+            }
+        } finally {
+            Calls.close(dir);
+        }
+    }
+
+    private static String line(byte[] name) {
+        return HexFormat.of().formatHex(name) + " ";
+    }
+
+    void add(int dir, String path, byte[] name) throws FsException {
+        if (aside >= 0 && !mode.dryRun()) {
+            int to = makeDirectories(path);
+            try {
+                calls.renameNoReplace(dir, name, to, name);
+            } finally {
+                Calls.close(to);
+            }
+        }
+        notes.accept(aside >= 0 ? NameNote.MOVED : NameNote.LATER, into + "/" + path + ByteText.decode(name));
+    }
+
+    /** They are private, because the directories that a name leaves may have protected it. */
+    private int makeDirectories(String path) throws FsException {
+        int fd = calls.pin(aside, DOT);
+        for (String step : (path + ".").split("/", -1)) {
+            int parent = fd;
+            try {
+                boolean _ = calls.mkdirIfFree(parent, ByteText.encode(step), 0700);
+                fd = calls.openDirectory(parent, ByteText.encode(step));
+            } finally {
+                Calls.close(parent);
+            }
+        }
+        return fd;
+    }
+
+    @Override
+    public void close() {
+        Calls.close(aside);
+    }
+}

@@ -863,6 +863,10 @@ tests:
         values: 1x10
       - series: 'scoutfs_archive_host_fault{store="/far", host="b", fault="unreachable", instance="a:1"}'
         values: 1x10
+      - series: 'scoutfs_volume_stores_without_key_copy{fsid="1", instance="a:1"}'
+        values: 1x10
+      - series: 'scoutfs_volume_stores_less_protected{fsid="1", instance="a:1"}'
+        values: 1x10
       - series: 'scoutfs_volume_stores_wanted{fsid="1", instance="a:1"}'
         values: 2x10
       - series: 'scoutfs_volume_stores_active{fsid="1", instance="a:1"}'
@@ -884,6 +888,20 @@ tests:
             exp_annotations:
               summary: "/far on b: a host cannot use the store fully (unreachable)"
               description: "On that host, mount the same store as on the others, writable, or correct its credentials. If the store is full, give it room. If it went back in time, see 'scoutfs archive store accept'."
+      - alertname: ScoutfsArchiveKeyUnconfirmed
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, fsid: "1"}
+            exp_annotations:
+              summary: "Volume 1: files are not released, because the key of a store has no second copy"
+              description: "Copy the key to a place away from the hosts, and show it with 'scoutfs archive store confirm-key -p MOUNT NAME FILE'."
+      - alertname: ScoutfsArchiveProtectionLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, fsid: "1"}
+            exp_annotations:
+              summary: "Volume 1: a bucket protects its versions less than before"
+              description: "Check its versioning and the rights of the hosts' keys, and see intrusion.md. To accept the change, repeat 'scoutfs archive store add'."
       - alertname: ScoutfsArchiveFewerCopies
         eval_time: 2m
         exp_alerts:

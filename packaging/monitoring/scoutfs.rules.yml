@@ -333,6 +333,22 @@ groups:
           summary: "Volume {{ $labels.fsid }}: files get fewer copies than before"
           description: "Add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store accept-fewer -p MOUNT'."
 
+      - alert: ScoutfsArchiveKeyUnconfirmed
+        expr: max by (fsid) (scoutfs_volume_stores_without_key_copy) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Volume {{ $labels.fsid }}: files are not released, because the key of a store has no second copy"
+          description: "Copy the key to a place away from the hosts, and show it with 'scoutfs archive store confirm-key -p MOUNT NAME FILE'."
+
+      - alert: ScoutfsArchiveProtectionLost
+        expr: max by (fsid) (scoutfs_volume_stores_less_protected) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Volume {{ $labels.fsid }}: a bucket protects its versions less than before"
+          description: "Check its versioning and the rights of the hosts' keys, and see intrusion.md. To accept the change, repeat 'scoutfs archive store add'."
+
       - alert: ScoutfsArchiveStoreUnadopted
         expr: max by (store) (scoutfs_archive_trouble{trouble="unadopted"}) == 1
         labels:

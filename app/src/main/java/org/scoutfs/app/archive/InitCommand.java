@@ -2,6 +2,7 @@ package org.scoutfs.app.archive;
 
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.scoutfs.archive.stores.KnownKey;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -37,7 +38,7 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
                 Volume volume = new MountedVolume(target.mountPath())) {
             stores.forMount(target.mountPath());
             for (String store : names) {
-                layout.make(store, stores.buckets(), volume, host, target.log());
+                layout.make(store, KnownKey.NONE, stores.buckets(), volume, host, target.log());
             }
         }
         return 0;

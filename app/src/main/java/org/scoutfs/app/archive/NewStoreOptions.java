@@ -11,6 +11,7 @@ import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownKey;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -101,9 +102,10 @@ final class NewStoreOptions {
     }
 
     /** Creates a store for a volume in an empty place, and prints a confirmation. */
-    void make(String place, StorageOptions options, Volume volume, Host host, AgentLog log) throws FsException {
+    void make(String place, KnownKey key, StorageOptions options, Volume volume, Host host, AgentLog log)
+            throws FsException {
         boolean packs = packed || Storages.isRemote(contents == null ? place : contents);
-        NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs);
+        NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs, key.publicKey());
         try (ObjectStorage control = open(place, options, volume, host)) {
             TapeSettings settings = tapeSettings(volume, host);
             if (settings != null) {

@@ -33,6 +33,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.stores.KnownKey;
 import org.scoutfs.archive.stores.Setting;
 import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.stores.StoreSet;
@@ -155,6 +156,14 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                     + " device of this host.")
     private @Nullable String fromTape;
 
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description =
+                    "Refuse each named store that is not encrypted with this key, as it may be forged. With or without"
+                            + " this option, the key of an encrypted store must be in /etc/scoutfs/keys.")
+    private @Nullable Path keyFile;
+
     @Mixin
     private RebuildOptions rebuild = new RebuildOptions();
 
@@ -174,6 +183,19 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                     + " files that differ, each only after its archived contents have been read completely, and"
                     + " reset the attributes of directories.")
     private boolean force;
+
+    @Option(
+            names = {"-n", "--dry-run"},
+            description = "With --path, change nothing, and list what would be done.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--move-later",
+            paramLabel = "DIR",
+            description =
+                    "With --path and --force, move the names that the state does not have into this directory of the"
+                            + " same file system. Otherwise they stay, and are listed.")
+    private @Nullable String aside;
 
     @Option(
             order = HelpLayout.RARE,
@@ -225,6 +247,13 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (one == devices.size() > 0 || one != (into != null) || !one && devices.size() != 2) {
             throw new ParameterException(
                     spec.commandLine(), "name two devices for a whole volume, or --path and --into for a part of it");
+        }
+        if (dryRun && (!one || fromTape != null)) {
+            throw mistake(
+                    "--dry-run needs --path, and does not go with --from-tape; --drill tests the restore of a volume");
+        }
+        if (aside != null && (!one || !force)) {
+            throw mistake("--move-later needs --path and --force");
         }
         if (json && !one) {
             throw new ParameterException(spec.commandLine(), "--json needs --path");
@@ -288,7 +317,11 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 List<String> _ = stores.named().names();
             }
             ArchiveSettings known = stores.settings();
+            KnownKey key = keyFile == null ? KnownKey.NONE : KeyFiles.installed(keyFile);
             StoreOpener named = stores.named().openNamed(host, known);
+            for (ArchiveStore store : named.opened()) {
+                key.requireOf(store);
+            }
             List<Long> fsids = named.opened().stream().map(ArchiveStore::fsid).toList();
             StoreSet opened = RestoreStores.open(
                             named, known, only, host.clock().wallTime().seconds(), this::remark)
@@ -346,6 +379,12 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
         if (json) {
             words.add("--json");
+        }
+        if (dryRun) {
+            words.add("--dry-run");
+        }
+        if (aside != null) {
+            words.add("--move-later=" + aside);
         }
         words.addAll(List.of("--", to));
         return line(

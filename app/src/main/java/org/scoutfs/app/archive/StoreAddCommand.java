@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownKey;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -19,9 +23,11 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code scoutfs archive store add}: creates a store if necessary, and adds it to a volume. */
@@ -55,6 +61,13 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
     @Parameters(index = "1", paramLabel = "PLACE", description = "A directory, or s3://BUCKET/PREFIX.")
     private String given = "";
 
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "Encrypt a new store with this key from age-keygen, which each host must have in"
+                    + " /etc/scoutfs/keys. Without the key, nobody can read the store.")
+    private @Nullable Path keyFile;
+
     @Mixin
     private NewStoreOptions layout = new NewStoreOptions();
 
@@ -72,24 +85,38 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             throw mistake("PLACE is a directory, or s3://BUCKET/PREFIX");
         }
         layout.check(1);
+        KnownKey key = key();
         AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
         try (Host host = Host.system();
                 VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
+            if (keyFile != null) {
+                KeyFiles.requireOtherFileSystem(Keyring.ofHost().path(), NameText.path(mount.get()), "the volume");
+            }
             String place = fullPlace(given);
             PlaceChecker places = new PlaceChecker(stores.settings(), buckets, host);
             if (!places.hasStore(place)) {
-                create(place, places, stores, log);
+                create(place, key, places, stores, log);
             } else if (!layout.isEmpty()) {
                 log.problem(Storages.withoutOptions(place) + " is a store already, and keeps its layout");
             }
             try (ArchiveStore store = Storages.openStore(place, buckets, host)) {
+                if (keyFile != null
+                        && store.publicKey().isEmpty()
+                        && stores.settings().key(store.id()).equals(KnownKey.NONE)) {
+                    throw new FsException(
+                            Errno.EEXIST,
+                            Storages.withoutOptions(place) + " is a store without encryption, and cannot get a key",
+                            new Advice("add a new store with --key, and retire this one into it"));
+                }
+                key.requireOf(store);
+                stores.settings().requireKeyOf(store);
                 requireUsable(stores, store);
                 if (Handover.wasRetiredBy(stores.volume(), store)) {
                     Handover.giveBack(store, stores.volume());
                 }
                 long now = host.clock().wallTime().seconds();
                 KnownStore former = stores.settings().findStore(name);
-                ArchiveSettings changed = stores.change(present -> with(present, store.id(), place, now));
+                ArchiveSettings changed = stores.change(present -> with(present, store, place, now));
                 if (former != null && former.id() != store.id()) {
                     log.plain("the " + former.state().word() + " store of that name is now called "
                             + Objects.requireNonNull(changed.store(former.id())).name()
@@ -99,12 +126,28 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                         + (Ownership.isOwner(stores.volume(), store)
                                 ? "; its agents archive into it"
                                 : "; it belongs to another volume, so files are only staged from it"));
+                if (changed.key(store.id()).lacksCopy()) {
+                    log.plain("it is encrypted. Copy its key to all hosts, and to a safe place away from them: no file"
+                            + " that needs this store is released before 'scoutfs archive store confirm-key' has"
+                            + " seen that copy");
+                }
+                ProtectionCheck.begin(stores.volume(), store, now, log);
             }
         }
         return 0;
     }
 
-    private void create(String place, PlaceChecker places, VolumeStores stores, AgentLog log)
+    private KnownKey key() throws FsException, IOException {
+        if (keyFile == null) {
+            return KnownKey.NONE;
+        }
+        if (layout.isTape()) {
+            throw mistake("--key does not go with --tape: let the tape library encrypt");
+        }
+        return KeyFiles.installed(keyFile);
+    }
+
+    private void create(String place, KnownKey key, PlaceChecker places, VolumeStores stores, AgentLog log)
             throws FsException, IOException {
         requireFree(places.settings(), 0, place);
         places.requireSuitable(place);
@@ -113,7 +156,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         if (separate != null) {
             places.requireSuitable(contents);
         }
-        layout.make(place, buckets, stores.volume(), places.host(), log);
+        layout.make(place, key, buckets, stores.volume(), places.host(), log);
         if (!layout.isTape()) {
             places.warnings(contents).forEach(log::problem);
         }
@@ -138,7 +181,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         if (store.recordName().equals(ArchiveStore.RECORD)) {
             // The stores are opened only as a check: that fails if this would be the volume's second store of store
             // version 1 or 2.
-            stores.open(with(settings, store.id(), store.location(), 0)).close();
+            stores.open(with(settings, store, store.location(), 0)).close();
         }
     }
 
@@ -170,11 +213,22 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         }
     }
 
-    private ArchiveSettings with(ArchiveSettings present, long id, String place, long nowSeconds) throws FsException {
+    private ArchiveSettings with(ArchiveSettings present, ArchiveStore store, String place, long nowSeconds)
+            throws FsException {
+        long id = store.id();
         requireFree(present, id, place);
         KnownStore before = present.store(id);
         long since = before != null && before.state() == KnownStore.State.ACTIVE ? before.sinceSeconds() : nowSeconds;
         return present.withNameFree(name, id)
-                .with(new KnownStore(id, name, place, KnownStore.State.ACTIVE, false, 0, since, present.traffic(id)));
+                .with(new KnownStore(
+                        id,
+                        name,
+                        place,
+                        KnownStore.State.ACTIVE,
+                        false,
+                        0,
+                        since,
+                        present.traffic(id),
+                        present.key(id).orThatOf(store)));
     }
 }

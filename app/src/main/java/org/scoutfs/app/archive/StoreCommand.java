@@ -24,11 +24,13 @@ import picocli.CommandLine.Command;
             StoreAcceptCommand.class,
             StoreRetireCommand.class,
             StoreLoseCommand.class,
-            StoreAcceptFewerCommand.class
+            StoreAcceptFewerCommand.class,
+            StoreConfirmKeyCommand.class,
+            StoreRewindCommand.class
         })
 final class StoreCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
-        throw mistake("name what to do: add, list, set, accept, retire, lose, accept-fewer");
+        throw mistake("name what to do: add, list, set, accept, retire, lose, accept-fewer, confirm-key, rewind");
     }
 }

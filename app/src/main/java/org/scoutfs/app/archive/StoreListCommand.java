@@ -1,9 +1,13 @@
 package org.scoutfs.app.archive;
 
 import java.util.HexFormat;
+import java.util.Map;
 import org.scoutfs.archive.report.LocalTimes;
+import org.scoutfs.archive.status.ProtectionCheck;
+import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.stores.KnownKey;
 import org.scoutfs.archive.stores.KnownStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.ioctl.VolumePath;
@@ -55,24 +59,43 @@ final class StoreListCommand extends ListingCommand {
                     .reduce(4, Math::max);
             String form = "%-" + width + "s  %-8s  %-19s  %s\n";
             out.decoration(form.formatted("NAME", "STATE", "SINCE", "PLACE"));
+            Map<Long, StoreMarks> marks = StoreMarks.read(stores.volume(), settings.ids(KnownStore.State::isUsable));
+            StringBuilder notes = new StringBuilder();
             for (KnownStore store : settings.stores()) {
                 String line = form.formatted(
                         store.name(),
                         store.state().word(),
                         LocalTimes.text(store.sinceSeconds()),
                         ShownText.of(store.place()));
-                out.row(NamedValues.shownAs(line)
+                NamedValues row = NamedValues.shownAs(line)
                         .text("name", store.name())
                         .text("store", HexFormat.of().toHexDigits(store.id()))
                         .text("state", store.state().word())
                         .unsigned("since", store.sinceSeconds())
-                        .text("place", store.place()));
+                        .text("place", store.place());
+                addSafety(store, marks.getOrDefault(store.id(), StoreMarks.NONE).protection(), row, notes);
+                out.row(row);
             }
+            out.decoration(notes.isEmpty() ? "" : "\n" + notes);
             NamedValues stranded = new NamedValues(NamedValues.Style.COLON);
             if (addStranded(stores.volume(), settings, stranded)) {
                 out.decoration("\n");
                 out.row(stranded);
             }
+        }
+    }
+
+    private static void addSafety(KnownStore store, ProtectionCheck check, NamedValues row, StringBuilder notes) {
+        KnownKey key = store.key();
+        if (!key.publicKey().isEmpty()) {
+            row.text("key", key.publicKey()).text("key_copy", key.confirmed() ? "confirmed" : "unconfirmed");
+            notes.append("%s: encrypted with the key %s; %s second copy was shown\n"
+                    .formatted(store.name(), key.publicKey(), key.confirmed() ? "a" : "no"));
+        }
+        if (check.seconds() != 0) {
+            row.text("versions", check.found().word()).unsigned("versions_tested", check.seconds());
+            notes.append("%s: %s (tested %s)\n"
+                    .formatted(store.name(), check.found().text(), LocalTimes.text(check.seconds())));
         }
     }
 

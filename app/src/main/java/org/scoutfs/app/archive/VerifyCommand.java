@@ -6,6 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.stores.ArchiveContext;
@@ -153,6 +154,9 @@ public final class VerifyCommand extends FilesCommand {
         if (report) {
             report(context.volume(), context.stores().all(), context.stores().host());
             return complete;
+        }
+        for (ArchiveStore store : isForAll() ? context.stores().all() : List.<ArchiveStore>of()) {
+            ProtectionCheck.repeat(context.volume(), store, context.nowSeconds(), context.log());
         }
         return (budget == null ? verify(context) : verifyWithin(budget, context)) && complete;
     }

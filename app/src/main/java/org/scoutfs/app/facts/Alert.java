@@ -285,6 +285,19 @@ public enum Alert {
             "add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store"
                     + " accept-fewer -p MOUNT'",
             "A store was lost or omitted, or has retired without a replacement."),
+    ARCHIVE_KEY_UNCONFIRMED(
+            Severity.WARNING,
+            "files are not released, because the key of a store has no second copy",
+            "copy the key to a place away from the hosts, and show it with 'scoutfs archive store confirm-key -p MOUNT"
+                    + " NAME FILE'",
+            "Nobody can read an encrypted store without its key. 'scoutfs archive store list' names the store."),
+    ARCHIVE_PROTECTION_LOST(
+            Severity.WARNING,
+            "a bucket protects its versions less than before",
+            "check its versioning and the rights of the hosts' keys, and see intrusion.md. To accept the change,"
+                    + " repeat 'scoutfs archive store add'",
+            "Each verification tests whether the hosts can delete versions. 'scoutfs archive store list' shows the"
+                    + " result."),
     ARCHIVE_TIMEOUT(
             Severity.WARNING,
             "{examining the store} has timed out",

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import org.scoutfs.app.control.ProcessPhrase;
+import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -358,10 +359,13 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 hosts != null && hosts.faults().containsKey(host)
                         ? List.of()
                         : List.of(Alert.ARCHIVE_HOST_CUT_OFF.problem(where, why.text(), host));
-            case ERROR, UNAVAILABLE ->
-                List.of(Alert.ARCHIVE_STORE_DOWN
-                        .problem(where, "", " from " + host, lossAdvice(store))
+            case ERROR, UNAVAILABLE -> {
+                Problem down = Alert.ARCHIVE_STORE_DOWN.problem(where, "", " from " + host, lossAdvice(store));
+                yield List.of((why.reason().contains(Keyring.NEEDS_KEY)
+                                ? down.withAdvice(true, "install its key on this host: see encryption.md")
+                                : down)
                         .withPrivateReason(why.reason()));
+            }
         };
     }
 

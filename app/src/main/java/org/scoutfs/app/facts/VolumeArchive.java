@@ -3,6 +3,7 @@ package org.scoutfs.app.facts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.status.StoreMarks;
@@ -61,6 +62,30 @@ public record VolumeArchive(
                     "the volume has " + Counted.of(settings.activeStores(), "active store") + ", and had "
                             + settings.wantedStores()));
         }
+        if (!withoutKeyCopy().isEmpty()) {
+            found.add(Alert.ARCHIVE_KEY_UNCONFIRMED.problem(
+                    "volume " + fsid, "store " + String.join(", ", withoutKeyCopy())));
+        }
+        if (!lessProtected().isEmpty()) {
+            found.add(Alert.ARCHIVE_PROTECTION_LOST.problem(
+                    "volume " + fsid, "store " + String.join(", ", lessProtected())));
+        }
         return found.stream().map(problem -> problem.forMount(mountPoint)).toList();
+    }
+
+    public List<String> withoutKeyCopy() {
+        return names(store -> store.key().lacksCopy());
+    }
+
+    public List<String> lessProtected() {
+        return names(store -> marksOf(store.id()).protection().hasFallen());
+    }
+
+    private List<String> names(Predicate<KnownStore> which) {
+        return settings.stores().stream()
+                .filter(store -> store.state().isUsable())
+                .filter(which)
+                .map(KnownStore::name)
+                .toList();
     }
 }

@@ -81,6 +81,14 @@ final class Collector {
             volume.ifKnown(archive -> {
                 samples.add(Metric.STORES_ACTIVE, labels, archive.settings().activeStores());
                 samples.add(Metric.STORES_WANTED, labels, archive.settings().wantedStores());
+                samples.add(
+                        Metric.KEYS_UNCONFIRMED,
+                        labels,
+                        archive.withoutKeyCopy().size());
+                samples.add(
+                        Metric.STORES_LESS_PROTECTED,
+                        labels,
+                        archive.lessProtected().size());
             });
         });
         List<StoreFacts> found = poll.stores();

@@ -125,6 +125,12 @@ public enum Metric {
             Type.GAUGE,
             "volume_stores_wanted",
             "Active stores that the volume had before it lost one, until one is added or fewer are accepted."),
+    KEYS_UNCONFIRMED(
+            Type.GAUGE, "volume_stores_without_key_copy", "Encrypted stores of whose keys no second copy was shown."),
+    STORES_LESS_PROTECTED(
+            Type.GAUGE,
+            "volume_stores_less_protected",
+            "Stores whose buckets protect their versions less than at an earlier test."),
     VOLUME_MOUNTS(Type.GAUGE, "volume_mounts", "Mounts of the volume on all hosts."),
     QUORUM_SLOTS(Type.GAUGE, "quorum_slots", "Quorum slots that the volume has."),
     QUORUM_MEMBERS(Type.GAUGE, "quorum_members", "Quorum slots that are mounted."),

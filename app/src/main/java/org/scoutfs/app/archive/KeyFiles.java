@@ -1,0 +1,60 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.scoutfs.archive.age.AgeKey;
+import org.scoutfs.archive.age.Keyring;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.stores.KnownKey;
+import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
+
+/** Checks the key files that an administrator names. */
+final class KeyFiles {
+    private KeyFiles() {}
+
+    /**
+     * Returns the key in a file, which must be among the keys of this host, because agents and later commands look only
+     * there.
+     */
+    static KnownKey installed(Path file) throws FsException, IOException {
+        List<AgeKey> keys = Keyring.read(file);
+        if (keys.size() > 1) {
+            throw new FsException(
+                    Errno.EINVAL, NameText.of(file) + " has several keys", new Advice("name a file with one key"));
+        }
+        Keyring host = Keyring.ofHost();
+        try {
+            return new KnownKey(host.find(keys.getFirst().publicKey(), "").publicKey(), false);
+        } catch (IOException e) {
+            throw new FsException(
+                    Errno.ENOENT,
+                    "the key in " + NameText.of(file) + " is not installed on this host",
+                    new Advice(
+                            "copy the file into " + NameText.of(host.path()) + " on each host, readable only by root"));
+        }
+    }
+
+    /** Throws if a key file would be lost with the hosts' keys, the volume or the store. */
+    static void requireApart(Path copy, Path mount, KnownStore store) throws FsException, IOException {
+        requireOtherFileSystem(copy, Keyring.ofHost().path(), "the keys of this host");
+        requireOtherFileSystem(copy, mount, "the volume");
+        if (!Storages.isRemote(store.place())) {
+            requireOtherFileSystem(copy, NameText.path(store.place()), "the store");
+        }
+    }
+
+    static void requireOtherFileSystem(Path file, Path other, String what) throws FsException, IOException {
+        if (Files.exists(other) && Files.getAttribute(file, "unix:dev").equals(Files.getAttribute(other, "unix:dev"))) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    NameText.of(file) + " is on the same file system as " + what + ", so both would be lost together",
+                    new Advice("keep the key elsewhere; see encryption.md"));
+        }
+    }
+}

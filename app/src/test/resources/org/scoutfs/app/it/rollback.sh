@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# Rolls a tree back after a runaway script, for RollbackIT. Arguments: a mount point, and the words of the scoutfs command.
+set -Eeuo pipefail
+mnt=$1 launcher=("${@:2}")
+trap 'echo "line $LINENO has failed"; cat said' ERR
+
+archive() { "${launcher[@]}" archive "$@" -p "$mnt" > said 2>&1; }
+says() { grep -qF -- "$1" said; }
+snapshot() { find "$mnt" -mindepth 1 -printf '%p %i %C@\n' | sort; }
+
+mkdir -p model/{gone,was-directory}
+for name in silent acl touched released linked was-file gone/file was-directory/file; do yes $name | head -c 9000 > model/$name || :; done
+setfattr -n user.kept -v 1 model/acl
+ln model/silent model/second-name
+echo twin > model/twin
+cp -p model/twin model/joined
+ln model/twin model/split
+cp -a model "$mnt/p"
+ln "$mnt/p/linked" "$mnt/outside"
+archive store add cold "$PWD/cold"
+archive run --once
+archive release --store cold "$mnt/p/released"
+
+(
+    cd "$mnt/p"
+    echo JUNK | dd of=silent conv=notrunc status=none
+    touch -r "$OLDPWD/model/silent" silent
+    setfacl -m u:666:r acl
+    setfattr -x user.kept acl
+    setfattr -n user.added -v 1 acl .
+    touch touched
+    cp -p --remove-destination twin split
+    ln -f twin joined
+    chown 7 released
+    echo more >> linked
+    rm -r gone was-file was-directory
+    mkdir was-file aside
+    echo later | tee db-wal was-file/inner > was-directory
+)
+# The copies of files whose contents are right must not be needed.
+mkdir away
+grep -rlaE '^(acl|touched|released)$' cold/objects | xargs mv -t away
+
+before=$(snapshot)
+archive restore --path /p --into "$mnt" --force --move-later "$mnt/p/aside" --dry-run
+[[ $(snapshot) == "$before" ]]
+says "would restore '$mnt/p/silent': it differs"
+says "would restore '$mnt/p/acl': only its attributes differ"
+says "would restore '$mnt/p/was-directory/file': it is missing"
+says "would move '$mnt/p/db-wal'"
+
+archive restore --path /p --into "$mnt" --force --move-later "$mnt/p/aside"
+says "'$mnt/p/linked': the file that it replaces has other names"
+rsync -naAXci --delete --exclude /aside --exclude /released model/ "$mnt/p/" > said
+[[ ! -s said && $(stat -c %u "$mnt/p/released") == 0 ]]
+[[ $mnt/p/twin -ef $mnt/p/split && ! $mnt/p/twin -ef $mnt/p/joined && $mnt/p/silent -ef $mnt/p/second-name ]]
+[[ $(cat "$mnt"/p/aside/p/{db-wal,was-file/inner,was-directory} | xargs) == 'later later later' ]]
+
+archive restore --path /p --into "$mnt" --force
+says "kept '$mnt/p/aside': it came later"
+says '12 files were there already'

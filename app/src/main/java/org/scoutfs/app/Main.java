@@ -66,7 +66,20 @@ public final class Main implements Runnable, CommandLines {
     /** With the command that {@code args} begin with, or all if they begin with none. */
     public static CommandLine commandLineFor(String... args) {
         CommandTable command = args.length == 0 ? null : CommandTable.of(args[0]);
-        return command == null || command.needsAll() ? commandLine() : build(command);
+        if (command == null || command.needsAll()) {
+            return commandLine();
+        }
+        // The models of the other archive commands would take a third of the time of a short one.
+        for (Class<?> only : command.type().getAnnotation(Command.class).subcommands()) {
+            if (command == CommandTable.ARCHIVE
+                    && args.length > 1
+                    && only.getAnnotation(Command.class).name().equals(args[1])) {
+                CommandLine parent = Parsers.of(CommandSpec.create().name(args[0]), only);
+                return configure(
+                        Parsers.of(CommandSpec.forAnnotatedObject(new Main()).addSubcommand(args[0], parent)));
+            }
+        }
+        return build(command);
     }
 
     @Override
@@ -75,9 +88,13 @@ public final class Main implements Runnable, CommandLines {
     }
 
     private static CommandLine build(CommandTable... commands) {
-        CommandLine line = Parsers.of(
-                new Main(), Arrays.stream(commands).map(CommandTable::type).toArray(Class<?>[]::new));
+        return configure(Parsers.of(
+                new Main(), Arrays.stream(commands).map(CommandTable::type).toArray(Class<?>[]::new)));
+    }
+
+    private static CommandLine configure(CommandLine line) {
         addExitCodeHeadings(line);
+        AuditLog.install(line);
         line.setOut(writer(FileDescriptor.out));
         line.setErr(writer(FileDescriptor.err));
         line.registerConverter(long.class, new ByteSizes.NumberConverter());

@@ -21,6 +21,7 @@ SCOUTFS = os.environ["SCOUTFS"]
 NEAR, FAR = "https://127.0.0.1:9000", "https://127.0.0.1:9001"
 USER = 1000
 CATALOG_SECONDS = 10
+WARM_UP_SECONDS = 60
 # The agent renews its lock every 45 s. It is suspended only while that is not due.
 FRESH_LOCK_SECONDS = 20
 RUNNING, FRESH = "a running agent", "a fresh command"
@@ -33,6 +34,7 @@ class Case:
     size: int
     endpoint: str
     stores: int = 1
+    encrypted: bool = False
 
 
 CASES = {
@@ -41,6 +43,7 @@ CASES = {
     "far-large": Case("far, one file of 512 MiB", 1, 512 << 20, FAR),
     "far-many": Case("far, 200 files of 2 MiB", 200, 2 << 20, FAR),
     "two-stores": Case("near, 4 files of 256 MiB, which we store twice", 4, 256 << 20, NEAR, stores=2),
+    "encrypted": Case("near, 4 files of 256 MiB, which we encrypt", 4, 256 << 20, NEAR, encrypted=True),
 }
 # The names of the processes whose time is shown apart.
 names: dict[int, str] = {}
@@ -100,8 +103,15 @@ class Site:
         run(SCOUTFS, "mount", "-o", f"metadev_path={meta},quorum_slot_nr=0", "--log", "daemon.log", data, self.mount)
         names.update({int(process.name): "daemon" for process in set(Path("/proc").glob("[0-9]*")) - before})
         self.stores = [f"s{number}" for number in range(self.case.stores)]
+        key = self.top / "key"
+        if self.case.encrypted:
+            run("age-keygen", "-o", key)
+            os.environ["SCOUTFS_KEYS"] = str(key)
         for store in self.stores:
-            self.archive("store", "add", store, f"s3://ours/{name}/{store}", "--endpoint", self.case.endpoint, "--ca-bundle", Path("certs/public.crt").resolve())
+            self.archive("store", "add", store, f"s3://ours/{name}/{store}", "--endpoint", self.case.endpoint, "--ca-bundle", Path("certs/public.crt").resolve(),
+                         *["--key", key] * self.case.encrypted)
+            if self.case.encrypted:
+                subprocess.run([SCOUTFS, "archive", "store", "confirm-key", "-p", self.mount, store, "-"], input=key.read_bytes(), stdout=subprocess.DEVNULL, check=True)
 
     def archive(self, *words: object, user: Optional[int] = None) -> None:
         run(SCOUTFS, "archive", *words, "-p", self.mount, user=user)
@@ -148,6 +158,14 @@ class Site:
         self.measure(RUNNING, "release", lambda: self.archive("release", tree, user=USER))
         self.measure(RUNNING, "stage", lambda: self.archive("stage", tree, user=USER))
 
+    def warm_up(self) -> None:
+        watch = Watch(names)
+        while watch.until_now().seconds < WARM_UP_SECONDS:
+            tree = self.new_tree()
+            self.archive("release", tree, user=USER)
+            self.archive("stage", tree, user=USER)
+        watch.until_idle(CATALOG_SECONDS + 2)
+
     def with_agent(self, rounds: int) -> None:
         log = self.top / "agent.log"
         agent = start("agent", log, SCOUTFS, "archive", "run", "-p", self.mount, "--settle=0", f"--catalog-interval={CATALOG_SECONDS}s",
@@ -157,8 +175,7 @@ class Site:
                 sys.exit(log.read_text())
             time.sleep(0.1)
         print("warm-up, not counted")
-        self.agent_round(agent)
-        self.results.clear()
+        self.warm_up()
         for _ in range(rounds):
             self.agent_round(agent)
             self.peer_round()

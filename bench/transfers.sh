@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Stores, releases and stages files over HTTPS, beside restic for a near MinIO server and beside rclone for a distant one. It measures an agent that has run
 # for a while, until it is idle again, and fresh commands. It prints the time of each step, the processor time of each process, and the ratios of the rates.
-# Needs root, FUSE, openssl, and micromamba to install the peers. Other users must be able to read the command.
+# Needs root, FUSE, openssl, age, and micromamba to install the peers. Other users must be able to read the command.
 #
-#   bench/run transfers [--rounds N] [--only agent|fresh] [CASE...]      default: 3 rounds of the cases small, large, far-large, far-many and two-stores
+#   bench/run transfers [--rounds N] [--only agent|fresh] [CASE...]      default: 3 rounds of the cases small, large, far-large, far-many, two-stores and encrypted
 #
 #   BENCH_ROUND_TRIP_MS   of the distant server, default 30
 #   BENCH_MEGABYTES       its limit for each connection and second, default 20

@@ -212,11 +212,22 @@ public final class EncryptedStorage implements ObjectStorage {
         return Storages.withoutOptions(location()) + "/" + name;
     }
 
-    /** Also makes the next read check the object's header, without which no later process could read it. */
+    /**
+     * Also checks the header of a warm object. Parts that were just staged are not read again, but they may have been
+     * read with a cached key.
+     */
     @Override
     public void makeDurable(String name) throws IOException {
         storage.makeDurable(name);
         opened.remove(name);
+        Info object = ObjectStorage.isContents(name) ? storage.info(name) : null;
+        try {
+            if (object != null && !object.cold() && object.bytes() > AgeKey.HEADER_BYTES) {
+                opened.put(name, open(name, fetch(name, 0, AgeKey.HEADER_BYTES), object.bytes()));
+            }
+        } catch (ColdObjectException e) {
+            // The server's checksum covers the header.
+        }
     }
 
     @Override

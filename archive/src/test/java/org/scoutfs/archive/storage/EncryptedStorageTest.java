@@ -135,16 +135,14 @@ class EncryptedStorageTest extends ObjectStorageContract {
 
     @Test
     void aReleaseReadsTheHeaderAgain() throws IOException {
-        putRandom("a", 2 * CHUNK);
+        putRandom("packs/a", 2 * CHUNK);
         ObjectStorage reader = storage();
-        range(reader, "a", CHUNK, CHUNK + 1);
-        byte[] stored = bare().get("a");
+        range(reader, "packs/a", CHUNK, CHUNK + 1);
+        byte[] stored = bare().get("packs/a");
         stored[50]++;
-        bare().put("a", stored);
+        bare().put("packs/a", stored);
 
-        reader.makeDurable("a");
-
-        assertThatThrownBy(() -> range(reader, "a", CHUNK, CHUNK + 1)).isInstanceOf(DamagedObjectException.class);
+        assertThatThrownBy(() -> reader.makeDurable("packs/a")).isInstanceOf(DamagedObjectException.class);
     }
 
     @Test

@@ -61,6 +61,11 @@ cp -a model mnt/tree
 archive run --once
 fails archive release --store far mnt/tree/large
 says confirm-key
+archive store add near "$top/near"
+fails archive store retire near --to far
+archive store list
+says 'near  *active'
+archive store lose near --force
 fails archive store confirm-key far keys/far.key
 fails archive store confirm-key far "$(grep ^AGE keys/far.key)"
 archive store confirm-key far vault/far.key

@@ -130,6 +130,9 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         if (!obstacles.media().isEmpty() && plan.step() == Step.RELEASE) {
             return Plan.nothing("it is not released while " + obstacles.mediaText(), Plan.Hold.MEDIUM);
         }
+        if (obstacles.lacksKeyCopy() && plan.step() == Step.RELEASE) {
+            return plan.blocked("waits until root has run 'scoutfs archive store confirm-key'");
+        }
         boolean down = staging
                 ? !sound.isEmpty() && obstacles.down().containsAll(sound)
                 : plan.step() != Step.NOTHING && !Collections.disjoint(file.wanted(), obstacles.down());

@@ -27,7 +27,7 @@ record PresentContents(Calls calls, EarlierFiles files, MemorySegment buffer) {
     boolean areEqual(int pinned, long ino, List<ArchiveRecord> archived) throws FsException, IOException {
         String sum = archived.stream()
                 .map(ArchiveRecord::sha256)
-                .max(Comparator.comparing(String::length))
+                .max(Comparator.comparingInt(String::length))
                 .orElse("");
         int fd = calls.reopen(pinned);
         try {

@@ -443,6 +443,6 @@ class ArchiveStoreTest {
     @Test
     void aStoreOfALaterVersionIsRefused() throws IOException {
         Files.writeString(root.resolve("store"), "scoutfs-archive 8 anything\n");
-        assertThatThrownBy(this::open).hasMessageContaining("it is of version 7, use a newer scoutfs");
+        assertThatThrownBy(this::open).hasMessageContaining("it is of version 8, use a newer scoutfs");
     }
 }

@@ -66,13 +66,13 @@ class ArchiveSettingsTest {
     void aChangeKeepsWhatALaterReleaseHasWritten() {
         set(1, State.ACTIVE, 0);
         Fields later = Fields.decode(settings.encode()).with("lock-for", "7 years");
-        settings = ArchiveSettings.ofObject(later.with("store.0", later.text("store.0") + " up=2000000 key=k1")
+        settings = ArchiveSettings.ofObject(later.with("store.0", later.text("store.0") + " up=2000000 later=k1")
                         .encode())
                 .with(Setting.KEEP, 5L);
         set(1, State.LOST, 1);
 
         Fields written = Fields.decode(settings.encode());
         assertThat(written.text("lock-for")).isEqualTo("7 years");
-        assertThat(written.text("store.0")).contains(" lost ").endsWith("%2Fs1 key=k1");
+        assertThat(written.text("store.0")).contains(" lost ").endsWith("%2Fs1 later=k1");
     }
 }

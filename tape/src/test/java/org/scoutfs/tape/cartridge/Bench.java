@@ -69,7 +69,9 @@ final class Bench {
     List<MadeFile> writeArchives(int count) throws IOException {
         List<MadeFile> files = new ArrayList<>();
         for (int i = 0; i < 2 * count; i++) {
-            files.add(MadeFile.of(1000L * confirmed.size() + i, "d/" + i, 13_000));
+            // The first tar file also has finish.sh.
+            files.add(MadeFile.of(
+                    1000L * confirmed.size() + i, "d/" + i, i == 0 && confirmed.isEmpty() ? 12_000 : 13_000));
         }
         write(files);
         return files;

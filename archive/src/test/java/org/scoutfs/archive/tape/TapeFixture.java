@@ -43,8 +43,10 @@ import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.stores.ArchiveContext;
 import org.scoutfs.archive.stores.ArchiveSettings;
 import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.stores.StoreOpener;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
@@ -305,6 +307,20 @@ public final class TapeFixture {
         places.add(directory.resolve(name));
     }
 
+    /**
+     * Returns the context of a command. With an encrypted store it has the settings, which say that its key has a copy.
+     */
+    public ArchiveContext context() throws FsException, IOException {
+        List<ArchiveStore> all = stores();
+        if (all.stream().allMatch(store -> store.publicKey().isEmpty())) {
+            return TestContexts.of(volume, all, host, log);
+        }
+        List<String> names = all.stream().map(ArchiveStore::location).toList();
+        ArchiveSettings settings = ArchiveSettings.read(volume);
+        StoreOpener opener = new StoreOpener(place -> all.get(names.indexOf(place)), host, TimeUnit.MINUTES.toNanos(1));
+        return new ArchiveContext(volume, opener.openNamed(names, settings).toSet(settings), log);
+    }
+
     public void addEncryptedStore(String name) throws Exception {
         ids += 2;
         Path place = directory.resolve(name);
@@ -417,9 +433,7 @@ public final class TapeFixture {
 
     /** With all checks of the agent. */
     public Releaser.Outcome tryRelease(long ino) throws FsException, IOException {
-        return new Releaser(TestContexts.of(volume, stores(), host, log), _ -> false, false)
-                .release(ino, 0)
-                .outcome();
+        return new Releaser(context(), _ -> false, false).release(ino, 0).outcome();
     }
 
     public void release(List<Long> inos) throws FsException, IOException {

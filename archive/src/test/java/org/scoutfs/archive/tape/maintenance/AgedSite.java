@@ -19,7 +19,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.SameThread;
-import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.copy.Archiver;
@@ -130,7 +129,7 @@ final class AgedSite {
     }
 
     ArchiveContext context() throws Exception {
-        return TestContexts.of(site.volume, site.stores(), site.host, site.log);
+        return site.context();
     }
 
     List<Path> controlObjects() throws IOException {

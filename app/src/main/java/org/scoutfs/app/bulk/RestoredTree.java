@@ -284,7 +284,11 @@ final class RestoredTree implements AutoCloseable {
     /** Gives a directory its attributes, but lets its owner fill it. A failure does not keep its files back. */
     private void prepare(int fd, Directory parent, Item item) {
         try {
-            attributes.removeOtherXattrs(fd, item.xattrs());
+            if (mode.exact()) {
+                attributes.removeOtherXattrs(fd, item.xattrs());
+            } else {
+                attributes.removeOtherAcls(fd, item.xattrs());
+            }
             attributes.apply(fd, item.stat(), item.xattrs());
             allowFilling(fd);
         } catch (FsException e) {

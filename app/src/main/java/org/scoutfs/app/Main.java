@@ -5,7 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.util.Arrays;
-import org.scoutfs.app.remote.CommandLines;
+import org.scoutfs.app.requestfiles.CommandLines;
 import org.scoutfs.cli.command.BuildVersion;
 import org.scoutfs.cli.command.EmptyWords;
 import org.scoutfs.cli.command.Failures;

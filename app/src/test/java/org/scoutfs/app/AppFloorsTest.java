@@ -39,7 +39,7 @@ class AppFloorsTest {
             "app.control app.mounted archive.catalog",
             "app.mount archive.volume",
             "archive.roster archive.record archive.ask archive.report archive.space",
-            "archive.rules archive.stores",
+            "archive.rules archive.pool",
             "archive.files archive.review archive.movers",
             "archive.inventory archive.gate",
             "archive.prune",
@@ -56,7 +56,7 @@ class AppFloorsTest {
             "archive.tape.maintenance",
             "archive.tape.agent",
             "archive archive.tape",
-            "app.bulk app.facts app.remote app.requests app.quota",
+            "app.bulk app.facts app.requestfiles app.usercommands app.quota",
             "app.archive app.demo app.locks app.scrub app.status app.support app.top",
             "app.fenced app.metrics app.tape",
             "app");

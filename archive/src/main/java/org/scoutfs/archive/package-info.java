@@ -20,7 +20,7 @@
  * files     which copies a file has and needs
  * review    keeping the marks of files up to date
  * rules     which rule applies to a file
- * stores    all stores of a volume together: settings, health, reading a copy
+ * pool      all stores of a volume together: settings, health, reading a copy
  * roster    which agent has which role, and whether all hosts see the same stores
  * record    what the volume notes about each store
  * space     who lacks room on the data device

@@ -22,7 +22,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.ProgramRecalls;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;

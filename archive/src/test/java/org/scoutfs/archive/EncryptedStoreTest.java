@@ -29,8 +29,8 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.StoreOpener;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.host.Host;
 
 class EncryptedStoreTest {

@@ -1,9 +1,9 @@
 package org.scoutfs.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.stores.StoresFixture.A;
-import static org.scoutfs.archive.stores.StoresFixture.B;
-import static org.scoutfs.archive.stores.StoresFixture.C;
+import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.pool.StoresFixture.C;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.nio.file.Files;
@@ -33,9 +33,9 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.archive.stores.ArchiveContext;
-import org.scoutfs.archive.stores.KnownStore;
-import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.verify.ScheduledVerification;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.AttributeChanges;

@@ -1,9 +1,9 @@
 package org.scoutfs.app.archive;
 
-import org.scoutfs.app.remote.RequestsCommand;
-import org.scoutfs.app.requests.StateCommand;
-import org.scoutfs.app.requests.SumsCommand;
-import org.scoutfs.app.requests.UnpinCommand;
+import org.scoutfs.app.requestfiles.RequestsCommand;
+import org.scoutfs.app.usercommands.StateCommand;
+import org.scoutfs.app.usercommands.SumsCommand;
+import org.scoutfs.app.usercommands.UnpinCommand;
 import org.scoutfs.cli.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

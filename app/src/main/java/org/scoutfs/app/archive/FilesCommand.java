@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;

@@ -2,7 +2,7 @@ package org.scoutfs.app.archive;
 
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.stores.KnownKey;
+import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.CommandWithHelp;

@@ -11,7 +11,7 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.restore.ContentsChoice;
-import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.pool.Catalogs;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.Failures;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.restore.ContentsChoice;
-import org.scoutfs.archive.stores.Catalogs;
+import org.scoutfs.archive.pool.Catalogs;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.cli.output.FieldSink;

@@ -8,7 +8,7 @@ import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.MountedVolume;

@@ -3,7 +3,7 @@ package org.scoutfs.app.archive;
 import java.util.Map;
 import java.util.Stack;
 import java.util.stream.Stream;
-import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.cli.value.BadValue;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.cli.value.PastedText;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.cli.value.TimeSpan;
 
 /** Says in words what a time means that was probably mistyped, or that makes prune delete more of the past. */

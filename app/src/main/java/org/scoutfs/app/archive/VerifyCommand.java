@@ -9,7 +9,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.verify.ScheduledVerification;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;

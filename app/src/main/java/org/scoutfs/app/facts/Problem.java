@@ -14,7 +14,7 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.stores.Timeouts;
+import org.scoutfs.archive.pool.Timeouts;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.system.HostName;

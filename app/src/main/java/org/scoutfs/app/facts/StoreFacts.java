@@ -19,7 +19,7 @@ import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.output.Amounts;
 import org.scoutfs.cli.output.FieldSink;

@@ -17,7 +17,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.VerifyRound;
-import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.output.Amounts;

@@ -18,8 +18,8 @@ import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.WrittenStates;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.Catalogs;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.Catalogs;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 

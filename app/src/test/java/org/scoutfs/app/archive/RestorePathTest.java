@@ -37,7 +37,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.catalog.CatalogInode.Run;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;

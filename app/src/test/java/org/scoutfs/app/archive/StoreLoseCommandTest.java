@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.app.facts.TestFacts;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
 
 class StoreLoseCommandTest {
     private static final KnownStore COLD = new KnownStore(1, "cold", "/cold", KnownStore.State.ACTIVE, false, 0, 5);

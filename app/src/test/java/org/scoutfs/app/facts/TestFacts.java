@@ -11,8 +11,8 @@ import org.scoutfs.archive.roster.Role;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.Stamp;
 import org.scoutfs.archive.roster.StoreView;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.KnownStore;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
 
 /** Makes the facts of stores for the tests of those who show them. */
 public final class TestFacts {

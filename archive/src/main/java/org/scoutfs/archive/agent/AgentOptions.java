@@ -3,8 +3,8 @@ package org.scoutfs.archive.agent;
 import java.util.Map;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.rules.AgentDefaults;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 
 /**
  * The options of an agent.

@@ -14,7 +14,7 @@ import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.space.SpaceMarks;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;

@@ -17,7 +17,7 @@ import org.scoutfs.archive.stage.RecallQueue;
 import org.scoutfs.archive.stage.RequestedRecalls;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;

@@ -18,7 +18,7 @@ import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.storage.ProcessIdentity;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.space.SpaceMarks;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;

@@ -10,7 +10,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.error.FsException;
 

@@ -16,7 +16,7 @@ import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;

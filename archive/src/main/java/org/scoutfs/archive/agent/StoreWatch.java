@@ -13,7 +13,7 @@ import org.scoutfs.archive.roster.Stamps;
 import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ReplacedStoreException;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 

@@ -14,7 +14,7 @@ import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PartSource;
 import org.scoutfs.archive.store.SharedSums;
-import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;

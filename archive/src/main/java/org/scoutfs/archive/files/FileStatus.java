@@ -13,7 +13,7 @@ import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.format.OfflineVersion;

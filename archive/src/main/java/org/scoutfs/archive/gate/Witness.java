@@ -21,7 +21,7 @@ import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;

@@ -21,7 +21,7 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackIndex;
-import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.pool.Inheritance;
 
 /**
  * Says where a store has the copy that a record names. It follows the lists of an {@link Inheritance} from a retired

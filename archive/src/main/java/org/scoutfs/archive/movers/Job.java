@@ -1,7 +1,7 @@
 package org.scoutfs.archive.movers;
 
 import java.util.stream.Stream;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**

@@ -15,7 +15,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;

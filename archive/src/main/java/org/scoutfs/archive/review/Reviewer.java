@@ -9,7 +9,7 @@ import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.rules.Rules;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;

@@ -20,7 +20,7 @@ import org.scoutfs.archive.report.FileRun;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.UnloadedException;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.archive.volume.ChangeIndex;

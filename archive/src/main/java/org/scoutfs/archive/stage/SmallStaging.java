@@ -13,7 +13,7 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;

@@ -8,7 +8,7 @@ import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

@@ -1,6 +1,6 @@
 /**
  * One archive store: the contents of a volume's files, in a directory of any mounted file system or in a bucket
- * ({@link org.scoutfs.archive.storage}). The package {@link org.scoutfs.archive.stores} handles all stores of a volume
+ * ({@link org.scoutfs.archive.storage}). The package {@link org.scoutfs.archive.pool} handles all stores of a volume
  * together.
  *
  * <p>docs/dev/archive-store.md lists the objects of a store. Callers start at

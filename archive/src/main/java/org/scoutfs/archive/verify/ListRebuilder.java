@@ -25,7 +25,7 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.error.Counted;
 
 /**

@@ -24,7 +24,7 @@ import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyRound.Counts;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.store.VerifyState.Part;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;

@@ -1,8 +1,8 @@
 package org.scoutfs.archive.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.stores.StoresFixture.A;
-import static org.scoutfs.archive.stores.StoresFixture.B;
+import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.B;
 
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.space.SpaceMarks;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.stores.Setting;
-import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.SpaceOffer;
 

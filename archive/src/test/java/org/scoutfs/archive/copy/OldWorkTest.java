@@ -1,8 +1,8 @@
 package org.scoutfs.archive.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.stores.StoresFixture.A;
-import static org.scoutfs.archive.stores.StoresFixture.B;
+import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.B;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.pool.StoresFixture;
 
 /** A new store, in which each object takes 20 seconds. */
 class OldWorkTest {

@@ -1,7 +1,7 @@
 package org.scoutfs.archive.past;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.stores.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.A;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.lang.reflect.Proxy;
@@ -24,7 +24,7 @@ import org.scoutfs.archive.catalog.RemovalIndex;
 import org.scoutfs.archive.catalog.RemovalIndexer;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.rules.RuledVolume;
-import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;

@@ -1,9 +1,9 @@
 package org.scoutfs.archive.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.stores.StoresFixture.A;
-import static org.scoutfs.archive.stores.StoresFixture.B;
-import static org.scoutfs.archive.stores.StoresFixture.C;
+import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.pool.StoresFixture.C;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.io.IOException;
@@ -23,11 +23,11 @@ import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.stores.ArchiveContext;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.StoreOpener;
-import org.scoutfs.archive.stores.StoreSet;
-import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.StoreOpener;
+import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.fs.AttributeChanges;
 
 /** Dropping the blocks of a file that was staged is not a first release. */

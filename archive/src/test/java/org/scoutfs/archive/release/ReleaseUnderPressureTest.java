@@ -1,7 +1,7 @@
 package org.scoutfs.archive.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.stores.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.A;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +17,8 @@ import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.space.SpaceMarks;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveContext;
-import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;

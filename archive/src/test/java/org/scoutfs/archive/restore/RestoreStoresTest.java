@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.KnownStore;
-import org.scoutfs.archive.stores.KnownStore.State;
-import org.scoutfs.archive.stores.Setting;
-import org.scoutfs.archive.stores.StoreOpener;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.KnownStore.State;
+import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.pool.StoreOpener;
+import org.scoutfs.archive.pool.StoreSet;
 
 /** The stores of a volume have missed different changes of its settings. */
 class RestoreStoresTest {

@@ -29,7 +29,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;

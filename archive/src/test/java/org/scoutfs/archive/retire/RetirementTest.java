@@ -2,9 +2,9 @@ package org.scoutfs.archive.retire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.scoutfs.archive.stores.StoresFixture.A;
-import static org.scoutfs.archive.stores.StoresFixture.B;
-import static org.scoutfs.archive.stores.StoresFixture.C;
+import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.pool.StoresFixture.C;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.io.IOException;
@@ -44,13 +44,13 @@ import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.stores.ArchiveContext;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.Catalogs;
-import org.scoutfs.archive.stores.Inheritance;
-import org.scoutfs.archive.stores.KnownStore;
-import org.scoutfs.archive.stores.StoreSet;
-import org.scoutfs.archive.stores.StoresFixture;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Catalogs;
+import org.scoutfs.archive.pool.Inheritance;
+import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.vfs.Vfs;
 

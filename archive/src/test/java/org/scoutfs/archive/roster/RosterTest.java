@@ -21,7 +21,7 @@ import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.pool.Setting;
 
 /** Roles and stores among the agents of two hosts. All times are simulated ones. */
 @Tag("slow")

@@ -17,7 +17,7 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.stores.Inheritance;
+import org.scoutfs.archive.pool.Inheritance;
 
 /** Prunes stores that nothing else uses: the dry run is exact, and little more stays than is needed. */
 final class FinalPrune {

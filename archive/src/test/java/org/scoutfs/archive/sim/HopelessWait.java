@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.sim.SimulatedStore.Fault;
 import org.scoutfs.archive.sim.SpaceFiles.File;
-import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileFacts;

@@ -16,10 +16,10 @@ import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.RestoreStores;
 import org.scoutfs.archive.restore.VolumeFromStore;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.stores.ArchiveSettings;
-import org.scoutfs.archive.stores.Catalogs;
-import org.scoutfs.archive.stores.StoreOpener;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Catalogs;
+import org.scoutfs.archive.pool.StoreOpener;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 

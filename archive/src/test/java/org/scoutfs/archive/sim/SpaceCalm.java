@@ -11,7 +11,7 @@ import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.sim.SimulatedStore.Fault;
 import org.scoutfs.archive.sim.SpaceFiles.File;
-import org.scoutfs.archive.stores.Setting;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.bulk.BulkOrder;
 
 /**

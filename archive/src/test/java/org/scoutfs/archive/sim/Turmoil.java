@@ -11,7 +11,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Node;
-import org.scoutfs.archive.stores.Traffic;
+import org.scoutfs.archive.pool.Traffic;
 import org.scoutfs.archive.tape.maintenance.Repack;
 import org.scoutfs.host.Simulation;
 

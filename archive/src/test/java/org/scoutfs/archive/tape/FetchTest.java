@@ -18,7 +18,7 @@ import org.scoutfs.archive.restore.StoredBytes;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Digests;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.catalog.CatalogInode;

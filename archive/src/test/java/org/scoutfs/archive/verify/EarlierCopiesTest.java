@@ -31,7 +31,7 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.stores.StoreSet;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /** The copies that only earlier states of the catalog need, with the real engine. */

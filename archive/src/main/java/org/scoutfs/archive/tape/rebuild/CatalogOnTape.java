@@ -21,7 +21,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;

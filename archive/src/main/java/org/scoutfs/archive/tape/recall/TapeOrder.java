@@ -20,7 +20,7 @@ import org.scoutfs.archive.stage.OfflineFile;
 import org.scoutfs.archive.stage.RecallLane;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.UnloadedException;
-import org.scoutfs.archive.stores.Copy;
+import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;

@@ -22,7 +22,7 @@ import org.scoutfs.archive.copy.StoreWriter.Item;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.volume.Volume;

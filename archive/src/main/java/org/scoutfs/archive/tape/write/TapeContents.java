@@ -8,7 +8,7 @@ import org.scoutfs.archive.copy.StoreWriter;
 import org.scoutfs.archive.stage.OnlineReads;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
-import org.scoutfs.archive.stores.CopyReader;
+import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.Errno;

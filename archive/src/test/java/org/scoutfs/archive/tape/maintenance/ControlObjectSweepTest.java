@@ -13,7 +13,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.stores.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.error.FsException;

@@ -25,7 +25,7 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.roster.Stamps;
-import org.scoutfs.archive.stores.ArchiveSettings;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.tape.agent.JobKinds;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;

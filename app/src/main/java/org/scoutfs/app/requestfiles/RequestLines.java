@@ -1,0 +1,141 @@
+package org.scoutfs.app.requestfiles;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
+
+/** Turns the text of a request into command lines. It is read as people write it on Windows, too. */
+final class RequestLines {
+    private static final int MAX_CALLS = 100;
+
+    private static final Map<String, List<String>> COMMANDS = Map.of(
+            "state", List.of("state"),
+            "stage", List.of("stage", "--no-wait"),
+            "release", List.of("release", "--no-wait"),
+            "pin", List.of("pin", "--no-wait"),
+            "unpin", List.of("unpin"),
+            "deleted", List.of("deleted"),
+            "undelete", List.of("undelete"));
+
+    /** A drive letter, or a server and its share. */
+    private static final Pattern SHARE = Pattern.compile("^(?:[A-Za-z]:(?=\\\\)|\\\\\\\\[^\\\\]+\\\\[^\\\\]+)");
+
+    /** What Notepad calls ANSI in western countries. */
+    private static final Charset ANSI = Charset.forName("windows-1252");
+
+    /** Lines that follow each other and have the same command. */
+    record Call(List<String> command, List<String> paths) {
+        String[] words() {
+            return Stream.of(List.of("archive"), command, List.of("--"), paths)
+                    .flatMap(List::stream)
+                    .toArray(String[]::new);
+        }
+
+        String shown() {
+            return command.getFirst() + " " + ShownText.of(paths.getFirst())
+                    + (paths.size() == 1 ? "" : " and " + (paths.size() - 1) + " more");
+        }
+    }
+
+    private RequestLines() {}
+
+    /**
+     * @param top the directory in which paths begin
+     * @throws FsException for the first line that is wrong
+     */
+    static List<Call> parse(String text, Path top) throws FsException {
+        List<Call> calls = new ArrayList<>();
+        int number = 0;
+        for (String raw : text.lines().toList()) {
+            number++;
+            String line = PastedText.strip(raw);
+            if (line.isEmpty() || line.startsWith("#")) {
+                continue;
+            }
+            try {
+                add(calls, line, top);
+            } catch (FsException e) {
+                throw new FsException(Errno.EINVAL, "line " + number + " " + e.getMessage());
+            }
+        }
+        if (calls.isEmpty()) {
+            throw wrong("the request has no command. Write a line such as: state results");
+        }
+        return calls;
+    }
+
+    private static void add(List<Call> calls, String line, Path top) throws FsException {
+        if (line.indexOf(0) >= 0) {
+            throw wrong("is no text. Save the request as UTF-8");
+        }
+        String[] words = firstWordAndRest(line);
+        String verb = words[0].toLowerCase(Locale.ROOT);
+        List<String> command = new ArrayList<>(COMMANDS.getOrDefault(verb, List.of()));
+        if (command.isEmpty()) {
+            throw wrong("must begin with state, stage, release, pin, unpin, deleted or undelete");
+        }
+        if (verb.equals("pin")) {
+            words = firstWordAndRest(words[1]);
+            if (words[1].isEmpty() || !Character.isDigit(words[0].charAt(0))) {
+                throw wrong("needs a span of time and a path, as in: pin 2w results");
+            }
+            command.add("--for=" + words[0]);
+        }
+        String path = path(words[1], top);
+        if (calls.isEmpty() || !calls.getLast().command.equals(command) || verb.equals("deleted")) {
+            if (calls.size() == MAX_CALLS) {
+                throw wrong("begins a further group of commands, and " + MAX_CALLS
+                        + " are allowed. Put lines with the same command together");
+            }
+            calls.add(new Call(command, new ArrayList<>()));
+        }
+        calls.getLast().paths.add(path);
+    }
+
+    private static String[] firstWordAndRest(String text) {
+        int blank = PastedText.withPlainBlanks(text).indexOf(' ');
+        return blank < 0
+                ? new String[] {text, ""}
+                : new String[] {text.substring(0, blank), PastedText.strip(text.substring(blank))};
+    }
+
+    private static String path(String typed, Path top) throws FsException {
+        String path = typed.matches("(?s)[\"\u201c].*[\"\u201d]") ? typed.substring(1, typed.length() - 1) : typed;
+        if (path.isEmpty()) {
+            throw wrong("needs a path");
+        }
+        // A name on the volume may have backslashes, or bytes that are no UTF-8.
+        if (path.startsWith("/") || !Files.exists(top.resolve(NameText.path(path)), LinkOption.NOFOLLOW_LINKS)) {
+            path = UTF_8.newEncoder().canEncode(path) ? path : new String(NameText.encode(path), ANSI);
+            path = SHARE.matcher(path).replaceFirst("").replace('\\', '/');
+        }
+        String whole = NameText.of(top);
+        path = (path + "/").startsWith(whole + "/") ? path.substring(whole.length()) : path;
+        List<String> names =
+                Stream.of(path.split("/")).filter(name -> !name.isEmpty()).toList();
+        if (names.contains("..")) {
+            throw wrong("has '..' in its path. Paths begin at the top of the share");
+        }
+        String relative = names.isEmpty() ? "." : String.join("/", names);
+        // Commands take these for standard input and for files of arguments.
+        return relative.startsWith("-") || relative.startsWith("@") ? "./" + relative : relative;
+    }
+
+    private static FsException wrong(String why) {
+        return new FsException(Errno.EINVAL, why);
+    }
+}

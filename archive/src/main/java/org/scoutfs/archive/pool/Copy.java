@@ -1,0 +1,7 @@
+package org.scoutfs.archive.pool;
+
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
+
+/** One copy of a file's contents: the store that has it, and its location there. */
+public record Copy(ArchiveStore store, CopyLocation location) {}

@@ -1,0 +1,393 @@
+package org.scoutfs.archive.pool;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.PartSource;
+import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.store.UnreadableObjectException;
+import org.scoutfs.error.Reason;
+
+/**
+ * Reads the contents of one file from any of its copies. Each part is verified, and comes from the fastest store that
+ * has it undamaged. If that store does not answer within seconds, the next one is asked too, and the first answer is
+ * used. Not thread-safe.
+ *
+ * <p>A read that fails throws the first of these that applies: a {@link ColdObjectException}, after the restore of that
+ * copy was ordered; the failure of a store that may work later; a {@link DamagedObjectException} that describes the
+ * damage of all copies.
+ */
+public final class CopyReader implements PartSource, AutoCloseable {
+
+    private static final long NO_PART = -1;
+
+    private final StoreSet stores;
+    private final CopyAccess access;
+    private final BiConsumer<Copy, DamagedObjectException> damage;
+    private final @Nullable IOException absent;
+    private final List<Source> sources = new ArrayList<>();
+
+    /** The copy that was opened first. All other copies must have the same data version and size. */
+    private final StoredObject table;
+
+    private final long version;
+    private long expectedEnd;
+    /** The copy that the last part came from. */
+    private @Nullable Copy last;
+
+    /**
+     * A copy that is being read, with its open object and its buffer. If the reader stops waiting for a slow call, that
+     * call owns the source from then on.
+     */
+    private static final class Source {
+        final Copy copy;
+
+        @Nullable
+        StoredObject object;
+
+        MemorySegment buffer = MemorySegment.NULL;
+
+        /**
+         * The reference count: one for the reader, and one for a call that runs on this source. The last user closes
+         * the source.
+         */
+        final AtomicInteger users = new AtomicInteger(1);
+
+        Source(Copy copy) {
+            this.copy = copy;
+        }
+
+        MemorySegment buffer(long bytes) {
+            if (buffer.byteSize() < bytes) {
+                buffer = MemorySegment.ofArray(new byte[Math.toIntExact(bytes)]);
+            }
+            return buffer;
+        }
+
+        void dropReference() {
+            if (users.decrementAndGet() == 0) {
+                try (StoredObject _ = object) {
+                    buffer = MemorySegment.NULL;
+                } catch (IOException e) {
+                    // A failure to close is ignored. Nothing is lost, because the object was only read.
+                }
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Read<T> {
+        T from(Source source, StoredObject object) throws IOException;
+    }
+
+    /**
+     * Opens the first of the copies that can be read.
+     *
+     * @param copies the copies, in the order of their stores
+     * @param absent why a store that may have another copy is not open; null if there is no such store
+     * @param damage is called for each copy that turns out to be damaged, even if another one is sound
+     */
+    CopyReader(
+            StoreSet stores,
+            List<Copy> copies,
+            CopyAccess access,
+            @Nullable IOException absent,
+            BiConsumer<Copy, DamagedObjectException> damage)
+            throws IOException {
+        this.stores = stores;
+        this.access = access;
+        this.absent = absent;
+        this.damage = damage;
+        copies.forEach(copy -> sources.add(new Source(copy)));
+        Map.Entry<Copy, StoredObject> first;
+        try {
+            first = fromAny(NO_PART, (source, object) -> Map.entry(source.copy, object));
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+        this.table = first.getValue();
+        this.version = first.getKey().location().name().version();
+        sources.removeIf(source -> source.copy.location().name().version() != version);
+    }
+
+    /** Returns the data version of the file that these contents belong to. */
+    public long version() {
+        return version;
+    }
+
+    @Override
+    public long size() {
+        return table.size();
+    }
+
+    @Override
+    public long endPart() {
+        return table.endPart();
+    }
+
+    @Override
+    public long nextStored(long part) {
+        return table.nextStored(part);
+    }
+
+    /** Returns {@link StoredObject#storedBytes} of the copy that was opened first. */
+    public long storedBytes() {
+        return table.storedBytes();
+    }
+
+    /**
+     * Returns the size of the contents without holes and omitted blocks of zeros, in the copy that was opened first.
+     */
+    public long dataBytes() {
+        return table.dataBytes();
+    }
+
+    /** Throws the same exception as a read if all copies are on media that are not loaded. It reads no contents. */
+    public void requireLoaded() throws IOException {
+        fromAny(NO_PART, (_, object) -> {
+            object.requireLoaded();
+            return object;
+        });
+    }
+
+    /**
+     * Returns the copy that was opened first, for its checksums. They stay usable after this reader is closed, but its
+     * contents do not.
+     */
+    public StoredObject table() {
+        return table;
+    }
+
+    /** Returns the copy that the last part came from; null before the first. */
+    public @Nullable Copy last() {
+        return last;
+    }
+
+    @Override
+    public void expect(long endPart) {
+        expectedEnd = endPart;
+    }
+
+    @Override
+    public MemorySegment readPart(long part, MemorySegment to) throws IOException {
+        long end = expectedEnd;
+        Copy preferred = sources.size() == 1 ? sources.getFirst().copy : last;
+        MemorySegment read = fromAny(part, (source, object) -> {
+            // Only the preferred store reads ahead, so that two stores do not fetch the same parts.
+            object.expect(source.copy.equals(preferred) ? end : 0);
+            if (object.size() != size()) {
+                throw new DamagedObjectException("object " + object.where() + " has " + object.size()
+                        + " bytes, but another copy has " + size());
+            }
+            // A call on another thread gets its own buffer, because it may be abandoned and write into it later.
+            return object.borrowPart(
+                    part, runsHere(source) ? to : source.buffer(Math.min(size(), ArchiveStore.PART_BYTES)));
+        });
+        return StoredObject.into(to, read);
+    }
+
+    private boolean runsHere(Source source) {
+        return health(source).isAlone() || access.hasLoaded(source.copy.store());
+    }
+
+    private StoreHealth health(Source source) {
+        return stores.health(source.copy.store());
+    }
+
+    private <T> T fromAny(long part, Read<T> read) throws IOException {
+        Source ahead = sources.stream()
+                .filter(source -> source.object != null && source.object.isFetchedAhead(part))
+                .findFirst()
+                .orElse(null);
+        Map<Copy, IOException> failures = new LinkedHashMap<>();
+        Deque<Source> left = bestFirst(ahead);
+        Attempts<Source, T> attempts = new Attempts<>(stores.clock());
+        try {
+            while (startNext(left, attempts, read, failures)
+                    || !attempts.running().isEmpty()) {
+                long timeout = !left.isEmpty()
+                        ? StoreHealth.SLOW_NANOS
+                        : hasCold(failures) ? StoreHealth.HANG_NANOS : StoreSet.TIMEOUT_NANOS;
+                Attempts.Ended<Source, T> ended = attempts.next(timeout);
+                for (long waited = timeout;
+                        ended == null && isOnlyBusy(attempts.running(), waited);
+                        waited += timeout) {
+                    ended = attempts.next(timeout);
+                }
+                if (ended != null) {
+                    try {
+                        return succeeded(ended, part != NO_PART, ended.key().equals(ahead));
+                    } catch (IOException e) {
+                        failed(ended.key(), e, failures);
+                    }
+                } else if (left.isEmpty()) {
+                    attempts.running()
+                            .forEach(source -> failed(source, health(source).timeout(timeout), failures));
+                    break;
+                } else {
+                    attempts.running().forEach(source -> health(source).recordSlow());
+                }
+            }
+        } finally {
+            attempts.running().forEach(this::abandon);
+        }
+        throw chooseFailure(failures);
+    }
+
+    private boolean isOnlyBusy(Collection<Source> running, long waitedNanos) {
+        return running.stream().anyMatch(source -> health(source).isOnlyBusy(waitedNanos));
+    }
+
+    /**
+     * Returns the sources in the order in which to try them, the fastest first.
+     *
+     * @param ahead the source that is already fetching the part; null if there is none
+     */
+    private Deque<Source> bestFirst(@Nullable Source ahead) {
+        Map<Source, Long> expected = new HashMap<>();
+        sources.forEach(source -> expected.put(
+                source,
+                access.hasLoaded(source.copy.store()) || source.equals(ahead)
+                        ? -1
+                        : health(source).expectedNanosAndDecay()));
+        return sources.stream()
+                .sorted(Comparator.comparing(expected::get))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+    }
+
+    private static boolean hasCold(Map<Copy, IOException> failures) {
+        return failures.values().stream().anyMatch(ColdObjectException.class::isInstance);
+    }
+
+    /** Starts the read on the next source that may be tried. Returns false if none is left. */
+    private <T> boolean startNext(
+            Deque<Source> left, Attempts<Source, T> attempts, Read<T> read, Map<Copy, IOException> failures) {
+        for (Source next = left.poll(); next != null; next = left.poll()) {
+            IOException down = runsHere(next) ? null : health(next).whyDown();
+            if (down != null && (!access.triesStoresThatAreDown() || hasCold(failures))) {
+                failures.put(next.copy, down);
+                continue;
+            }
+            Source source = next;
+            attempts.start(source, call -> start(source, call), () -> {
+                StoredObject object = source.object == null ? access.open(source.copy) : source.object;
+                source.object = object;
+                return read.from(source, object);
+            });
+            return true;
+        }
+        return false;
+    }
+
+    private void start(Source source, Runnable call) throws IOException {
+        if (runsHere(source)) {
+            call.run();
+            return;
+        }
+        source.users.incrementAndGet();
+        try {
+            health(source).start(() -> {
+                try {
+                    call.run();
+                } finally {
+                    source.dropReference();
+                }
+            });
+        } catch (IOException e) {
+            source.dropReference();
+            throw e;
+        }
+    }
+
+    private void abandon(Source source) {
+        health(source).recordSlow();
+        sources.set(sources.indexOf(source), new Source(source.copy));
+        source.dropReference();
+    }
+
+    /**
+     * Returns the result of a call, or throws its failure, and updates the health of its store. The time of a part that
+     * was fetched ahead is ignored, because it says nothing about the store's speed.
+     */
+    private <T> T succeeded(Attempts.Ended<Source, T> ended, boolean isPart, boolean wasAhead) throws IOException {
+        T value = ended.get();
+        last = isPart ? ended.key().copy : last;
+        if (isPart && !wasAhead && !access.hasLoaded(ended.key().copy.store())) {
+            health(ended.key()).answered();
+            health(ended.key()).recordRead(ended.tookNanos());
+        }
+        return value;
+    }
+
+    private void failed(Source source, IOException why, Map<Copy, IOException> failures) {
+        failures.put(source.copy, why);
+        switch (why) {
+            case DamagedObjectException damaged -> damage.accept(source.copy, damaged);
+            case UnloadedException _, UnreadableObjectException _ ->
+                health(source).recordSlow();
+            case ObjectException _ -> {}
+            default -> health(source).failed(why);
+        }
+    }
+
+    /** Returns the exception to throw after all copies have failed. If a copy is cold, it first orders its restore. */
+    private IOException chooseFailure(Map<Copy, IOException> failures) {
+        // Prefer a medium, which is loaded within minutes, to a restore, which takes hours. The order is fixed, so that
+        // each attempt orders the same copy.
+        List<Copy> cold = sources.stream()
+                .map(source -> source.copy)
+                .filter(copy -> failures.get(copy) instanceof ColdObjectException)
+                .sorted(Comparator.comparing(copy -> !(failures.get(copy) instanceof UnloadedException)))
+                .sorted(Comparator.comparing(copy -> !access.hasLoaded(copy.store())))
+                .toList();
+        for (Copy copy : cold) {
+            ColdObjectException object = (ColdObjectException) Objects.requireNonNull(failures.get(copy));
+            try {
+                stores.run(copy.store(), () -> access.orderRestore(copy, object));
+                return object;
+            } catch (IOException e) {
+                failures.put(copy, e);
+            }
+        }
+        List<IOException> all = new ArrayList<>(failures.values());
+        if (absent != null) {
+            all.add(absent);
+        }
+        if (all.size() == 1) {
+            return all.getFirst();
+        }
+        String text = all.stream().map(Reason::of).collect(Collectors.joining("; "));
+        if (all.stream().anyMatch(failure -> !(failure instanceof ObjectException))) {
+            return new IOException(text);
+        }
+        return all.stream()
+                .filter(failure -> !(failure instanceof DamagedObjectException))
+                .findFirst()
+                .orElseGet(() -> new DamagedObjectException(all.isEmpty() ? "no store has a copy" : text));
+    }
+
+    @Override
+    public void close() {
+        sources.forEach(Source::dropReference);
+        sources.clear();
+    }
+}

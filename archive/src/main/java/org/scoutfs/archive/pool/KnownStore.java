@@ -1,0 +1,172 @@
+package org.scoutfs.archive.pool;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
+
+/**
+ * The entry for one store in the settings of a volume.
+ *
+ * @param place the place as it is written after {@code --store}, with its options and without credentials
+ * @param learned whether the volume has learned the store from the options of an agent, and not from {@code archive
+ *     store add}
+ * @param heir the id of the store that has the past of this retired store; 0 if there is none
+ * @param sinceSeconds the Unix time at which the store got its present {@code state}
+ */
+public record KnownStore(
+        long id,
+        String name,
+        String place,
+        State state,
+        boolean learned,
+        long heir,
+        long sinceSeconds,
+        Traffic traffic,
+        KnownKey key) {
+    /** The pattern of a valid store name. A name has no slash, so that it cannot be mistaken for an absolute path. */
+    public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,31}");
+
+    /** The life-cycle state of a store. */
+    public enum State {
+        /** The store gets new copies. */
+        ACTIVE,
+        /** The store gets no more copies, but is still read. */
+        RETIRING,
+        /** The store is no longer used, because other stores have all that it had. */
+        RETIRED,
+        /** An administrator has declared the store lost. */
+        LOST,
+        /** The volume had learned the store from an agent's options, and an agent was later started without it. */
+        OMITTED;
+
+        /** Whether the store is opened, and its copies count. */
+        public boolean isUsable() {
+            return this == ACTIVE || this == RETIRING;
+        }
+
+        /** Whether the store will never get a copy again, so that rules which name it need other stores. */
+        public boolean isEnded() {
+            return this != ACTIVE && this != OMITTED;
+        }
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Creates the entry for a store without limits on its traffic. */
+    public KnownStore(long id, String name, String place, State state, boolean learned, long heir, long sinceSeconds) {
+        this(id, name, place, state, learned, heir, sinceSeconds, Traffic.UNLIMITED);
+    }
+
+    /** Creates the entry for a store without encryption. */
+    public KnownStore(
+            long id,
+            String name,
+            String place,
+            State state,
+            boolean learned,
+            long heir,
+            long sinceSeconds,
+            Traffic traffic) {
+        this(id, name, place, state, learned, heir, sinceSeconds, traffic, KnownKey.NONE);
+    }
+
+    public KnownStore withKey(KnownKey other) {
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, traffic, other);
+    }
+
+    public KnownStore withTraffic(Traffic other) {
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, other, key);
+    }
+
+    public KnownStore withState(State other, long nowSeconds) {
+        return other == state ? this : new KnownStore(id, name, place, other, learned, heir, nowSeconds, traffic, key);
+    }
+
+    public KnownStore withName(String other) {
+        return new KnownStore(id, other, place, state, learned, heir, sinceSeconds, traffic, key);
+    }
+
+    public KnownStore withPlace(String other) {
+        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds, traffic, key);
+    }
+
+    public KnownStore withHeir(long other) {
+        return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic, key);
+    }
+
+    /** Whether a text is the name, id or place of this store. The options of a place are ignored. */
+    public boolean isCalled(String text) {
+        return text.equals(name)
+                || text.equalsIgnoreCase(HexFormat.of().toHexDigits(id))
+                || Storages.withoutOptions(text).equals(Storages.withoutOptions(place));
+    }
+
+    /** Returns the store's name and place, for messages. */
+    public String shown() {
+        return name + " (" + Storages.withoutOptions(place) + ")";
+    }
+
+    /** Returns the advice for a store that is out of use, and may have last copies. */
+    public String takeBackAdvice() {
+        return "keep it, and take it back with 'scoutfs archive store add " + name + " " + ShownText.asArgument(place)
+                + "'";
+    }
+
+    String encode() {
+        HexFormat hex = HexFormat.of();
+        return String.join(
+                        " ",
+                        hex.toHexDigits(id),
+                        name,
+                        state.word(),
+                        learned ? "learned" : "added",
+                        hex.toHexDigits(heir),
+                        Long.toString(sinceSeconds),
+                        URLEncoder.encode(new String(NameText.encode(place), ISO_8859_1), ISO_8859_1))
+                + traffic.encode()
+                + key.encode();
+    }
+
+    /** Returns the words of a store's line that {@link #decode} ignores, each with a leading space. */
+    static String unknownWords(String line) {
+        return Stream.of(line.split(" ", -1))
+                .skip(7)
+                .filter(word -> !Traffic.isOwn(word) && !KnownKey.isOwn(word))
+                .map(word -> " " + word)
+                .collect(Collectors.joining());
+    }
+
+    /**
+     * Parses the line of a store in the settings.
+     *
+     * @throws IllegalArgumentException if the line is not in the format of {@link #encode}
+     */
+    static KnownStore decode(String line) {
+        String[] words = line.split(" ", -1);
+        if (words.length < 7 || !NAME.matcher(words[1]).matches()) {
+            throw new IllegalArgumentException("the line that describes a store is incomplete");
+        }
+        return new KnownStore(
+                HexFormat.fromHexDigitsToLong(words[0]),
+                words[1],
+                NameText.decode(URLDecoder.decode(words[6], ISO_8859_1).getBytes(ISO_8859_1)),
+                State.valueOf(words[2].toUpperCase(Locale.ROOT)),
+                words[3].equals("learned"),
+                HexFormat.fromHexDigitsToLong(words[4]),
+                Long.parseLong(words[5]),
+                Traffic.decode(List.of(words).subList(7, words.length)),
+                KnownKey.decode(List.of(words).subList(7, words.length)));
+    }
+}

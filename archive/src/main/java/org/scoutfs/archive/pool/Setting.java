@@ -1,0 +1,40 @@
+package org.scoutfs.archive.pool;
+
+import java.util.Locale;
+
+/**
+ * A numeric archive setting that the volume keeps. The command-line option of the same name overrides it for one
+ * process.
+ */
+public enum Setting {
+    /** The number of seconds without use after which a file is released. */
+    RELEASE_AFTER(-1),
+    /** The usage of the data device, in percent, at which releasing for space starts. */
+    HIGH_WATER(101),
+    /** The usage of the data device, in percent, at which releasing for space stops. */
+    LOW_WATER(-1),
+    /** The number of seconds after its last use during which a file is not released for space. */
+    KEEP(600),
+    /** The number of seconds for which a file must be unchanged before it is copied. */
+    SETTLE(10),
+    /** The number of seconds for which prune keeps the copies of removed or overwritten files. */
+    KEEP_PAST(24 * 3600),
+    /** The number of seconds that writers wait for space while no room is being made. With 0, they do not wait. */
+    SPACE_WAIT(60);
+
+    private final long unset;
+
+    Setting(long unset) {
+        this.unset = unset;
+    }
+
+    /** Returns the default value, which applies if neither the volume nor an option gives one. */
+    public long defaultValue() {
+        return unset;
+    }
+
+    /** Returns the setting's name in the stored settings and in options, such as {@code high-water}. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

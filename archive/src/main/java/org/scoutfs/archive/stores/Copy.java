@@ -1,7 +1,0 @@
-package org.scoutfs.archive.stores;
-
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.CopyLocation;
-
-/** One copy of a file's contents: the store that has it, and its location there. */
-public record Copy(ArchiveStore store, CopyLocation location) {}

@@ -39,8 +39,8 @@ final class RequestFile {
 
     private static final int WRITABLE_BY_OTHERS = 0022;
 
-    /** Notepad appends .txt. */
-    private static final Pattern NAME = Pattern.compile("(?is)(.+)\\.request(?:\\.txt)?");
+    /** Notepad appends .txt, even to a name that has it, and TextEdit appends .rtf. */
+    private static final Pattern NAME = Pattern.compile("(?is)(.+)\\.request(?:\\.txt|\\.rtf){0,2}");
 
     private RequestFile() {}
 
@@ -66,7 +66,8 @@ final class RequestFile {
                 throw new FsException(Errno.EINVAL, "it is no request of this user");
             }
             Path opened = file.inProc().toPath();
-            String refusal = refusal(stat, (Integer) Files.getAttribute(opened, "unix:nlink"), early);
+            int links = (Integer) Files.getAttribute(opened, "unix:nlink");
+            String refusal = refusal(stat, links, early);
             String text;
             try (InputStream bytes = Files.newInputStream(opened)) {
                 text = PastedText.decode(bytes.readNBytes(refusal.isEmpty() ? MAX_BYTES : 0));
@@ -84,7 +85,10 @@ final class RequestFile {
             String firstLine = refusal.isEmpty()
                     ? "If the last line does not say what was done, the request still runs, or it was stopped.\n"
                     : "Nothing was done: " + refusal + ".";
-            try (AnswerFile answer = take(folder, request, file, stat, stem, firstLine)) {
+            // A refused request stays, so that its owner can correct it. A hard link does not: it would run as soon as
+            // somebody removed its other name.
+            boolean remove = refusal.isEmpty() || links != 1;
+            try (AnswerFile answer = take(folder, request, file, stat, stem, firstLine, remove)) {
                 if (answer != null && refusal.isEmpty()) {
                     run(calls, text.endsWith("\n"), answer, commands);
                 }
@@ -96,10 +100,11 @@ final class RequestFile {
      * Makes the answer, and only then removes the request. Of the services of several hosts, the one that creates the
      * claim does that.
      *
+     * @param remove false if the request is to stay in the folder
      * @return null if the request is gone or has changed. The service starts it again when it has stopped changing
      */
     private static @Nullable AnswerFile take(
-            Path folder, Path request, IoctlFile file, FileCalls.Stat read, String stem, String firstLine)
+            Path folder, Path request, IoctlFile file, FileCalls.Stat read, String stem, String firstLine, boolean remove)
             throws FsException, IOException {
         Path claim = folder.resolve(".claim-" + read.ino() + "-" + read.ctime().seconds() + "."
                 + read.ctime().nanos());
@@ -115,7 +120,7 @@ final class RequestFile {
             }
             AnswerFile answer = new AnswerFile(folder, stem, firstLine);
             // The write may have waited for space, and the user may have saved another request meanwhile.
-            if (isUnchanged(request, file, read)) {
+            if (remove && isUnchanged(request, file, read)) {
                 Files.deleteIfExists(request);
             }
             return answer;

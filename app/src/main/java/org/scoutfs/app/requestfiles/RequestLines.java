@@ -1,21 +1,14 @@
 package org.scoutfs.app.requestfiles;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.nio.charset.Charset;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 
 /** Turns the text of a request into command lines. It is read as people write it on Windows, too. */
@@ -30,12 +23,6 @@ final class RequestLines {
             "unpin", List.of("unpin"),
             "deleted", List.of("deleted"),
             "undelete", List.of("undelete"));
-
-    /** A drive letter, or a server and its share. */
-    private static final Pattern SHARE = Pattern.compile("^(?:[A-Za-z]:(?=\\\\)|\\\\\\\\[^\\\\]+\\\\[^\\\\]+)");
-
-    /** What Notepad calls ANSI in western countries. */
-    private static final Charset ANSI = Charset.forName("windows-1252");
 
     /** Lines that follow each other and have the same command. */
     record Call(List<String> command, List<String> paths) {
@@ -58,6 +45,9 @@ final class RequestLines {
      * @throws FsException for the first line that is wrong
      */
     static List<Call> parse(String text, Path top) throws FsException {
+        if (text.startsWith("{\\rtf")) {
+            throw wrong("the request is rich text. Save it as plain text");
+        }
         List<Call> calls = new ArrayList<>();
         int number = 0;
         for (String raw : text.lines().toList()) {
@@ -95,7 +85,7 @@ final class RequestLines {
             }
             command.add("--for=" + words[0]);
         }
-        String path = path(words[1], top);
+        String path = RequestPaths.read(words[1], top);
         if (calls.isEmpty() || !calls.getLast().command.equals(command) || verb.equals("deleted")) {
             if (calls.size() == MAX_CALLS) {
                 throw wrong("begins a further group of commands, and " + MAX_CALLS
@@ -111,28 +101,6 @@ final class RequestLines {
         return blank < 0
                 ? new String[] {text, ""}
                 : new String[] {text.substring(0, blank), PastedText.strip(text.substring(blank))};
-    }
-
-    private static String path(String typed, Path top) throws FsException {
-        String path = typed.matches("(?s)[\"\u201c].*[\"\u201d]") ? typed.substring(1, typed.length() - 1) : typed;
-        if (path.isEmpty()) {
-            throw wrong("needs a path");
-        }
-        // A name on the volume may have backslashes, or bytes that are no UTF-8.
-        if (path.startsWith("/") || !Files.exists(top.resolve(NameText.path(path)), LinkOption.NOFOLLOW_LINKS)) {
-            path = UTF_8.newEncoder().canEncode(path) ? path : new String(NameText.encode(path), ANSI);
-            path = SHARE.matcher(path).replaceFirst("").replace('\\', '/');
-        }
-        String whole = NameText.of(top);
-        path = (path + "/").startsWith(whole + "/") ? path.substring(whole.length()) : path;
-        List<String> names =
-                Stream.of(path.split("/")).filter(name -> !name.isEmpty()).toList();
-        if (names.contains("..")) {
-            throw wrong("has '..' in its path. Paths begin at the top of the share");
-        }
-        String relative = names.isEmpty() ? "." : String.join("/", names);
-        // Commands take these for standard input and for files of arguments.
-        return relative.startsWith("-") || relative.startsWith("@") ? "./" + relative : relative;
     }
 
     private static FsException wrong(String why) {

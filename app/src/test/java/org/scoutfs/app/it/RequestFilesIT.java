@@ -190,6 +190,20 @@ class RequestFilesIT {
         assertThat(answer("open", 4007)).startsWith("Nothing was done: other users could change");
         assertThat(answer("large", 4008)).startsWith("Nothing was done: the request has more than 1 MiB");
         assertThat(answer("early", 4010)).startsWith("Nothing was done: the request was there before");
+        assertThat(folder.resolve("old.request")).hasContent("state home");
+    }
+
+    @Test
+    void aRefusedRequestStaysAndRunsOnceItIsCorrected() throws Exception {
+        assertThat(ask(4015, "stat home/public"))
+                .startsWith("Nothing was done: line 1")
+                .hasLineCount(1);
+        await().atMost(SECONDS, TimeUnit.SECONDS)
+                .until(() -> Files.readString(dir.resolve("service.log")).contains("of user 4015 has ended"));
+        assertThat(folder.resolve("u4015.request")).hasContent("stat home/public");
+
+        assertThat(ask(4015, "state home/public")).endsWith("Done.\n");
+        assertThat(folder.resolve("u4015.request")).doesNotExist();
     }
 
     @Test

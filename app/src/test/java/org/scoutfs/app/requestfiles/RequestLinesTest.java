@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 
 /** Requests as people write and save them. */
 class RequestLinesTest {
@@ -57,11 +58,50 @@ class RequestLinesTest {
                 "stage | line 2 needs a path",
                 "pin x | line 2 needs a span",
                 "pin --help x | line 2 needs a span",
+                "state smb://host/share/%2e%2e/b | line 2 has '..'",
                 "state a/../../b | line 2 has '..'",
                 "state ..\\b | line 2 has '..'"
             })
     void aWrongLineIsNamed(String line, String message) {
         assertThatThrownBy(() -> calls(("state a\n" + line).getBytes(UTF_8))).hasMessageStartingWith(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/Volumes/archive/d/my notes+",
+                "/Volumes/my\\ share/d/my\\ notes\\+",
+                "smb://host/archive/d/my%20notes+",
+                "'/Volumes/archive/d/my notes+'",
+                "d/my\\ notes+"
+            })
+    void pathsOfMacsAndShellsWorkForDeletedAndPresentFiles(String typed) throws Exception {
+        assertThat(RequestPaths.read(typed, top)).isEqualTo("d/my notes+");
+        Files.createFile(Files.createDirectory(top.resolve("d")).resolve("my notes+"));
+        assertThat(RequestPaths.read(typed, top)).isEqualTo("d/my notes+");
+    }
+
+    @Test
+    void accentsAreSpelledAsOnTheVolume() throws Exception {
+        Files.createDirectories(top.resolve(NameText.path("\u00e9/e\u0300")));
+        assertThat(RequestPaths.read("e\u0301/\u00e8/gone", top)).isEqualTo("\u00e9/e\u0300/gone");
+    }
+
+    @Test
+    void aFileWithTheTypedNameComesFirst() throws Exception {
+        for (String name : List.of("a b", "'a b'", "a\\ b", "\u00e9", "e\u0301", "Volumes")) {
+            Files.createDirectory(top.resolve(NameText.path(name)));
+            assertThat(RequestPaths.read(name, top)).isEqualTo(name);
+        }
+        assertThat(RequestPaths.read("/Volumes/1", top)).isEqualTo("Volumes/1");
+        assertThat(RequestPaths.read("gone\\(old)", top)).isEqualTo("gone/(old)");
+    }
+
+    @Test
+    void namesThatEditorsMakeGetAnAnswer() {
+        assertThat(RequestFile.stem("x.request.txt.txt")).isEqualTo("x");
+        assertThat(RequestFile.stem("x.request.rtf")).isEqualTo("x");
+        assertThatThrownBy(() -> calls("{\\rtf1 state a}".getBytes(UTF_8))).hasMessageContaining("is rich text");
     }
 
     @Test

@@ -21,7 +21,11 @@ final class SenseTable {
                     "6/2A/02 6/2A/0D 6/2A/10 6/2A/11 6/2A/12 6/2A/13 6/3F/0E 6/5B 6/5D 6/EE/18 6/EE/19",
                     Kind.POSITION_LOST,
                     Reaction.REPEAT),
-            // The drive gets no key from the key server, or cannot use it.
+            // An encrypted block has failed its integrity check, or the cartridge is broken.
+            row("7/74/04 7/52/00", Kind.MEDIUM_ERROR, Reaction.CARTRIDGE),
+            // Too many wrong keys were tried, or the key has changed.
+            row("7/26/10 7/2A/13", Kind.NO_KEY, Reaction.OUTAGE),
+            // The drive gets no key from the key server, or cannot use it. A wrong key (7/74/03) is no damage.
             row(
                     "2/74 2/EE 2/EF 3/EE 3/EF 4/EE 4/EF 5/74 5/EE 5/EF 6/EE 6/EF 7/74 7/EE 7/EF",
                     Kind.NO_KEY,

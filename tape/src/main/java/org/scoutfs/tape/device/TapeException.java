@@ -15,7 +15,7 @@ public final class TapeException extends IOException {
         NOT_READY("the device is not ready; check its panel, and the library's door"),
         WRONG_MEDIUM("the drive cannot use this cartridge; take a data cartridge of the drive's generation"),
         WRITE_PROTECTED("the cartridge is protected; check its tab, and whether it is WORM"),
-        NO_KEY("the drive has no key for the library's encryption; check the key server"),
+        NO_KEY("the drive has no key for the library's encryption, or a wrong one; check the key server"),
         LOAD_FAILED("the cartridge does not load or unload; check its case and its leader pin"),
         /**
          * The physical end of the tape was reached. What was written since the last synchronous filemark may be lost.

@@ -7,7 +7,8 @@ import java.util.ServiceLoader;
 /** Lists and opens the tape devices of a host. All code finds devices through it. Thread-safe. */
 public interface ScsiBus {
     /** The advice in error messages about a device that is already open. */
-    String IN_USE = "stop the program that uses it. A library serves one volume: partition it for a second one";
+    String IN_USE = "if this volume's agent is just starting or reloading its stores, try again. Otherwise"
+            + " stop the program that uses it. A library serves one volume: partition it for a second one";
 
     /**
      * Returns the names of the tape drives and changers, without opening any. After a reboot, a name may belong to

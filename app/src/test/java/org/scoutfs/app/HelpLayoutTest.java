@@ -3,6 +3,10 @@ package org.scoutfs.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.scoutfs.cli.command.Parsers;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 class HelpLayoutTest {
     @Test
@@ -10,6 +14,21 @@ class HelpLayoutTest {
         assertThat(InProcess.run("archive", "run", "--help").out())
                 .containsSubsequence(
                         "  -p, --path", "  --once", "  -s, --store", "  --poll-ms", "  --region", "  -?, --help");
+    }
+
+    @Test
+    void linesEndOnlyBetweenWords() {
+        String word = "https://s3.example.org/a.conf";
+        String text = (word + " ").repeat(10).strip();
+        CommandSpec command = CommandSpec.create()
+                .addOption(OptionSpec.builder("--far").description(text).build());
+        command.usageMessage().description(text).footer(text);
+
+        String help = Parsers.of(command).getUsageMessage(Help.Ansi.OFF);
+
+        assertThat(help.split("\\s+", -1)).filteredOn(word::equals).hasSize(30);
+        assertThat(help.lines()).allMatch(line -> line.length() <= 80);
+        assertThat(help).contains("\n      --far   " + word, "\n" + " ".repeat(16) + word);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.scoutfs.cli.command;
 
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
@@ -29,6 +30,12 @@ public final class HelpLayout {
     /** A synopsis with more options than this is too long to read. */
     private static final int MAX_IN_SYNOPSIS = 10;
 
+    /** A width at which picocli wraps no paragraph. */
+    private static final int UNWRAPPED_WIDTH = 4000;
+
+    /** The indent of a continued description in picocli's tables, without the column of the long options. */
+    private static final int TABLE_INDENT = 8;
+
     private HelpLayout() {}
 
     /** Sets this layout for a command and all its subcommands. */
@@ -39,17 +46,54 @@ public final class HelpLayout {
                 && command.requiredArgs().stream().noneMatch(ArgSpec::isOption)) {
             command.usageMessage().abbreviateSynopsis(true);
         }
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpLayout::footer);
+        var sections = line.getHelpSectionMap();
+        sections.put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, help -> wrapped(help, help::description, 0));
+        sections.put(UsageMessageSpec.SECTION_KEY_PARAMETER_LIST, help -> table(help, help::parameterList));
+        sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> table(help, help::optionList));
+        sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, help -> wrapped(help, help::footer, 0));
         line.getSubcommands().values().forEach(HelpLayout::apply);
     }
 
-    /** Wraps the text below the options, except for the examples, which would no longer work when pasted. */
-    private static String footer(Help help) {
+    private static String table(Help help, Supplier<String> section) {
+        CommandSpec command = help.commandSpec();
+        int longOptions =
+                help.calcLongOptionColumnWidth(command.options(), command.positionalParameters(), help.colorScheme());
+        return wrapped(help, section, TABLE_INDENT + longOptions);
+    }
+
+    /**
+     * Wraps a section only at blanks, since picocli would also cut paths and addresses at their dots and colons.
+     * Examples stay on one line, so that they work when pasted.
+     */
+    private static String wrapped(Help help, Supplier<String> section, int indent) {
         UsageMessageSpec usage = help.commandSpec().usageMessage();
+        int width = usage.width();
+        usage.width(UNWRAPPED_WIDTH);
+        try {
+            StringBuilder text = new StringBuilder();
+            for (String line : section.get().lines().toList()) {
+                text.append(line.startsWith("  scoutfs ") ? line : wrappedLine(line, width, indent))
+                        .append('\n');
+            }
+            return text.toString();
+        } finally {
+            usage.width(width);
+        }
+    }
+
+    private static String wrappedLine(String line, int width, int indent) {
         StringBuilder text = new StringBuilder();
-        for (String line : usage.footer()) {
-            int width = line.startsWith("  scoutfs ") ? Math.max(usage.width(), line.length() + 1) : usage.width();
-            Help.join(help.ansi(), width, false, new String[] {line}, text);
+        int column = 0;
+        // Each word comes with the blanks before it. Colours take no room.
+        for (String word : line.split("(?<! )(?= )", -1)) {
+            String visible = word.replaceAll("\\e\\[[0-9;]*m", "");
+            if (column > indent && column + visible.length() >= width) {
+                text.append('\n').append(" ".repeat(indent)).append(word.stripLeading());
+                column = indent + visible.stripLeading().length();
+            } else {
+                text.append(word);
+                column += visible.length();
+            }
         }
         return text.toString();
     }

@@ -185,14 +185,25 @@ final class StageSpace {
     /** Demands room for contents that do not fit, and returns the ENOSPC exception for them. */
     FsException demandAndFail(long bytes, Claim claim) throws FsException {
         demand(bytes, claim);
-        Volume.Space now = volume.space();
+        lock.lock();
+        try {
+            // The volume's own figure still counts as free what was staged since its last commit.
+            long available = available(claim, bytes, false);
+            long leftBytes = leftFree(Objects.requireNonNull(space), claim, bytes);
+            return noRoom(bytes, Math.max(0, available + leftBytes), leftBytes);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static FsException noRoom(long bytes, long freeBytes, long leftBytes) {
         return new FsException(
                 Errno.ENOSPC,
-                ("staging needs %s, but the data device has at most %s free, and %s must be left to writers:"
+                ("staging needs %s, but the data device has about %s free, and %s must be left to writers:"
                                 + " make room with 'scoutfs archive release' on other files")
                         .formatted(
                                 ByteSizes.humanSpaced(bytes),
-                                ByteSizes.humanSpaced(now.freeBytes()),
-                                ByteSizes.humanSpaced(leftFree(now, claim, bytes))));
+                                ByteSizes.humanSpaced(freeBytes),
+                                ByteSizes.humanSpaced(leftBytes)));
     }
 }

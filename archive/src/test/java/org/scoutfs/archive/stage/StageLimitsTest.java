@@ -84,6 +84,17 @@ class StageLimitsTest {
     }
 
     @Test
+    void aRefusalDoesNotCountWhatWasJustStagedAsFree() throws Exception {
+        f.volume.space = new Volume.Space(100L << 20, 16L << 20);
+        StageSpace space = new StageSpace(f.volume, f.clock, Pressure.none(f.clock));
+        assertThat(space.reserve(8L << 20, StageSpace.Claim.AHEAD)).isTrue();
+        assertThat(space.reserve(4L << 20, StageSpace.Claim.AHEAD)).isFalse();
+
+        assertThat(space.demandAndFail(4L << 20, StageSpace.Claim.AHEAD))
+                .hasMessageContaining("needs 4.00 MiB, but the data device has about 8.00 MiB free, and 5.00 MiB");
+    }
+
+    @Test
     void theWatermarkMakesRoomBeforeRecallsStop() {
         free(PART);
         assertThat(new ReleasePolicy(-1, 99, 98, 0).excess(f.volume.space, Pressure.none(f.clock)))

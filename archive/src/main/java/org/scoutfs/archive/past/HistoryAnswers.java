@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.Answerer;
@@ -19,6 +20,8 @@ import org.scoutfs.archive.past.EarlierFile.Step;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
 import org.scoutfs.archive.past.HistoryQuestions.Piece;
+import org.scoutfs.archive.pool.Inheritance;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.ContentsChoice;
@@ -27,8 +30,6 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.pool.Inheritance;
-import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
@@ -50,6 +51,9 @@ public final class HistoryAnswers {
      */
     private static final long LAG_SECONDS = 300;
 
+    /** For so long, a command that reads a state waits for the store that may have it. */
+    private static final long OUTAGE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final StoreSet stores;
     private final Follows follows;
     private final PresentFiles present;
@@ -58,6 +62,9 @@ public final class HistoryAnswers {
 
     /** The catalogs that were asked so far, by their places. Each remembers its states. */
     private final Map<String, Catalog> catalogs = new ConcurrentHashMap<>();
+
+    /** The time at which a question first found a store away; null while all stores answer. */
+    private volatile @Nullable Long awaySinceNanos;
 
     /** Tests whether the last history of a catalog is the volume's current history. */
     @FunctionalInterface
@@ -97,11 +104,11 @@ public final class HistoryAnswers {
         T with(Catalog catalog, List<CatalogState> states) throws FsException, IOException;
     }
 
-    HistoryAnswers(StoreSet stores, Follows follows, PresentFiles present) {
+    HistoryAnswers(StoreSet stores, Follows follows, PresentFiles present, HostClock clock) {
         this.stores = stores;
         this.follows = follows;
         this.present = present;
-        this.clock = stores.clock();
+        this.clock = clock;
         this.open = new OpenStates(clock);
     }
 
@@ -117,7 +124,7 @@ public final class HistoryAnswers {
                 return History.isStillCurrent(volume, inherited.retired(), inherited.storage());
             }
         };
-        return new HistoryAnswers(stores, follows, PresentFiles.of(volume)).answerers();
+        return new HistoryAnswers(stores, follows, PresentFiles.of(volume), stores.clock()).answerers();
     }
 
     List<Answerer> answerers() {
@@ -137,7 +144,8 @@ public final class HistoryAnswers {
     private List<Found> catalogs(List<IOException> failures) throws FsException {
         List<Found> own = new ArrayList<>();
         List<Found> inherited = new ArrayList<>();
-        for (ArchiveStore store : stores.answering()) {
+        List<ArchiveStore> answering = stores.answering();
+        for (ArchiveStore store : answering) {
             try {
                 if (follows.test(store)) {
                     add(store.storage(), own);
@@ -150,6 +158,13 @@ public final class HistoryAnswers {
             } catch (IOException e) {
                 failures.add(failure(store.location(), e));
             }
+        }
+        if (failures.isEmpty()
+                && stores.missing().isEmpty()
+                && answering.size() == stores.all().size()) {
+            awaySinceNanos = null;
+        } else if (awaySinceNanos == null) {
+            awaySinceNanos = clock.nanoTime();
         }
         return Stream.concat(own.stream(), inherited.stream()).toList();
     }
@@ -359,12 +374,26 @@ public final class HistoryAnswers {
             return null;
         });
         if (lookup == null) {
-            throw new Refusal(Errno.ESTALE, "the state of the catalog was pruned meanwhile: repeat the command");
+            throw stateIsGone();
         }
         if (!new AskedPath(key.asker(), List.of()).reachesDirectory(lookup)) {
             throw OpenState.notFound();
         }
         return new OpenState(stores, lookup, key.asker());
+    }
+
+    /**
+     * Returns the answer for a state that no catalog has. Each store has states of its own, and another state could
+     * give other contents amid a file. So the command waits for a store that is away: it repeats a question on EAGAIN.
+     */
+    private Refusal stateIsGone() {
+        Long since = awaySinceNanos;
+        if (since == null) {
+            return new Refusal(Errno.ESTALE, "the state of the catalog was pruned meanwhile: repeat the command");
+        }
+        return new Refusal(
+                clock.nanoTime() - since < OUTAGE_NANOS ? Errno.EAGAIN : Errno.ESTALE,
+                "the state of the catalog is in no store that answers: repeat the command to use another store");
     }
 
     private Messages.Writing list(Asker asker, Messages.In question) throws FsException, IOException {

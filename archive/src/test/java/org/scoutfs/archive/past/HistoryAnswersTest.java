@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.ask.Answerer;
 import org.scoutfs.archive.ask.Answerer.Refusal;
 import org.scoutfs.archive.catalog.Catalog;
@@ -29,16 +30,18 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.past.EarlierFile.Condition;
 import org.scoutfs.archive.past.EarlierFile.Step;
+import org.scoutfs.archive.past.HistoryAnswers.Follows;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.past.HistoryQuestions.Found;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
 import org.scoutfs.archive.past.HistoryQuestions.Piece;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.WrittenStates;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
@@ -68,7 +71,8 @@ class HistoryAnswersTest {
     void makeStore() throws IOException {
         states = new WrittenStates(dir.resolve("store"));
         store = states.stores.getFirst();
-        answerers = new HistoryAnswers(StoreSet.of(states.stores, host), _ -> follows, (_, _) -> present).answerers();
+        answerers = new HistoryAnswers(StoreSet.of(states.stores, host), _ -> follows, (_, _) -> present, host.clock())
+                .answerers();
         home = states.mkdir("/home");
     }
 
@@ -200,6 +204,40 @@ class HistoryAnswersTest {
         isMissing(() -> as(asker).list(real.state(), steps(real), 0));
         assertThat(deleted(asker, path)).isEmpty();
         assertThat(deleted(asker, "")).noneMatch(line -> line.startsWith(path + " "));
+    }
+
+    @Test
+    void aReadWaitsAMinuteForTheStoreOfItsState() throws Exception {
+        file("a", ALICE, "first");
+        states.publish();
+        Found found = find(user(ALICE), "a");
+        WrittenStates other = new WrittenStates(dir.resolve("unused"), dir.resolve("other"));
+        other.publish();
+        AdjustableClock clock = new AdjustableClock();
+        Follows outage = asked -> {
+            if (asked.id() == store.id() && !follows) {
+                throw new IOException("no answer");
+            }
+            return true;
+        };
+        StoreSet both = StoreSet.of(List.of(store, other.stores.getLast()), host);
+        answerers = new HistoryAnswers(both, outage, (_, _) -> present, clock).answerers();
+        ThrowingCallable read = () -> as(user(ALICE)).read(found.state(), steps(found), 0);
+
+        follows = false;
+        assertThatThrownBy(read)
+                .isInstanceOfSatisfying(
+                        Refusal.class, e -> assertThat(e.errno()).isEqualTo(Errno.EAGAIN));
+        clock.pass(60);
+        assertThatThrownBy(read)
+                .hasMessageContaining("in no store that answers")
+                .isInstanceOfSatisfying(
+                        Refusal.class, e -> assertThat(e.errno()).isEqualTo(Errno.ESTALE));
+        follows = true;
+
+        assertThat(as(user(ALICE)).read(found.state(), steps(found), 0).bytes())
+                .asString(UTF_8)
+                .isEqualTo("first");
     }
 
     @Test

@@ -48,7 +48,7 @@ public final class ArchiveStore implements AutoCloseable {
     public static final int VERSION = StoreHeader.BLOCKS;
 
     /** The first store version in which prune may {@linkplain MovedObjects move} copies to other packs. */
-    public static final int MOVES_VERSION = StoreHeader.CURRENT;
+    public static final int MOVES_VERSION = StoreHeader.MOVABLE;
 
     /**
      * The name of the record attribute for stores of version 1 and 2. Later stores append their id, so that a file can

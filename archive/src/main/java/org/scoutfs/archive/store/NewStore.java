@@ -75,7 +75,7 @@ public record NewStore(long id, long fsid, boolean packs, String publicKey) {
 
     private StoreHeader header(String contents) {
         return new StoreHeader(
-                publicKey.isEmpty() ? StoreHeader.CURRENT : StoreHeader.ENCRYPTED,
+                publicKey.isEmpty() ? StoreHeader.MOVABLE : StoreHeader.ENCRYPTED,
                 id,
                 fsid,
                 List.of(),

@@ -46,7 +46,7 @@ final class PackRepair {
      * another pack.
      */
     boolean run(long nowSeconds) throws IOException {
-        if (!store.raiseUnlessUnknownToAnAgent(StoreHeader.CURRENT)) {
+        if (!store.raiseUnlessUnknownToAnAgent(StoreHeader.MOVABLE)) {
             return false;
         }
         SortedMap<Long, CopyLocation.Part> moved = new TreeMap<>();

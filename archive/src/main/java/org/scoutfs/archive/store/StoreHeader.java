@@ -48,7 +48,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
      * Store version 4, which new stores get. It extends version 3: copies may have {@link MovedObjects moved}, packs
      * are optional, and contents may be in a separate place.
      */
-    static final int CURRENT = 4;
+    static final int MOVABLE = 4;
 
     /** Store version 5: contents are on tape cartridges. */
     static final int TAPE = 5;
@@ -80,7 +80,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
                 + (readers.isEmpty()
                         ? ""
                         : readers.stream().map(hex::toHexDigits).collect(Collectors.joining(",", " readers=", "")))
-                + (version >= CURRENT && !packs ? " packs=no" : "")
+                + (version >= MOVABLE && !packs ? " packs=no" : "")
                 + (contents.isEmpty() ? "" : " contents=" + URLEncoder.encode(contents, UTF_8))
                 + (key.isEmpty() ? "" : " key=" + key)
                 + "\n";

@@ -20,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.archive.age.Keyring;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
@@ -29,8 +31,6 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.host.Host;
 
 class EncryptedStoreTest {

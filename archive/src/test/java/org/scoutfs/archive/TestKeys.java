@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.archive.age.Keyring;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.store.ArchiveStore;
 
 /** The key of all encrypted stores in tests. This process has it installed. */
 public final class TestKeys {

@@ -2,6 +2,8 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -10,8 +12,6 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;

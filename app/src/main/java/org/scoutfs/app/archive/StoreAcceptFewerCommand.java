@@ -2,8 +2,8 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.ioctl.VolumePath;
 import org.scoutfs.error.Counted;

@@ -2,13 +2,13 @@ package org.scoutfs.app.archive;
 
 import java.util.HexFormat;
 import java.util.Map;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownKey;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.status.StrandedFiles;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownKey;
-import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.ioctl.VolumePath;
 import org.scoutfs.cli.output.ListingCommand;

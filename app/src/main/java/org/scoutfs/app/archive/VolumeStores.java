@@ -2,14 +2,14 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.storage.StorageOptions;
-import org.scoutfs.archive.storage.s3.S3Options;
-import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.storage.s3.S3Options;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Advice;

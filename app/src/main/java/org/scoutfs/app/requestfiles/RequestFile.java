@@ -104,7 +104,13 @@ final class RequestFile {
      * @return null if the request is gone or has changed. The service starts it again when it has stopped changing
      */
     private static @Nullable AnswerFile take(
-            Path folder, Path request, IoctlFile file, FileCalls.Stat read, String stem, String firstLine, boolean remove)
+            Path folder,
+            Path request,
+            IoctlFile file,
+            FileCalls.Stat read,
+            String stem,
+            String firstLine,
+            boolean remove)
             throws FsException, IOException {
         Path claim = folder.resolve(".claim-" + read.ino() + "-" + read.ctime().seconds() + "."
                 + read.ctime().nanos());

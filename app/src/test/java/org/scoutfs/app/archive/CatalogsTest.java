@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.pool.Catalogs;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.WrittenStates;
 import org.scoutfs.archive.restore.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.pool.Catalogs;
-import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 

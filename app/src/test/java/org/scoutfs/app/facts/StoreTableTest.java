@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView.Access;
 import org.scoutfs.archive.status.ArchiveBacklog;
@@ -15,8 +17,6 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.cli.system.HostName;
 
 class StoreTableTest {

@@ -1,10 +1,10 @@
 package org.scoutfs.archive.agent;
 
 import java.util.Map;
-import org.scoutfs.archive.release.ReleasePolicy;
-import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.release.ReleasePolicy;
+import org.scoutfs.archive.rules.AgentDefaults;
 
 /**
  * The options of an agent.

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.error.FsException;
 

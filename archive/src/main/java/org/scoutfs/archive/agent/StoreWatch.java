@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.roster.Membership;
 import org.scoutfs.archive.roster.OtherCopyException;
 import org.scoutfs.archive.roster.Role;
@@ -13,7 +14,6 @@ import org.scoutfs.archive.roster.Stamps;
 import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ReplacedStoreException;
-import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 

@@ -12,9 +12,9 @@ import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.movers.Job;
 import org.scoutfs.archive.movers.SharedQueue;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.error.FsException;
 
 /**

@@ -2,9 +2,9 @@ package org.scoutfs.archive.files;
 
 import java.util.HexFormat;
 import java.util.List;
+import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.format.Marks;

@@ -12,6 +12,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -21,7 +22,6 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackIndex;
-import org.scoutfs.archive.pool.Inheritance;
 
 /**
  * Says where a store has the copy that a record names. It follows the lists of an {@link Inheritance} from a retired

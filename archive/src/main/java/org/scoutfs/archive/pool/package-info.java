@@ -2,8 +2,8 @@
  * The pool: all stores of one volume, taken together.
  *
  * <p>{@link org.scoutfs.archive.pool.ArchiveSettings} is the volume's list of its stores. A
- * {@link org.scoutfs.archive.pool.StoreSet} holds them open and knows which of them answer. It is the only way to
- * read a copy ({@link org.scoutfs.archive.pool.CopyReader}) or to choose a catalog
+ * {@link org.scoutfs.archive.pool.StoreSet} holds them open and knows which of them answer. It is the only way to read
+ * a copy ({@link org.scoutfs.archive.pool.CopyReader}) or to choose a catalog
  * ({@link org.scoutfs.archive.pool.Catalogs}).
  *
  * <p>A store may hang for ever, as a directory on a lost file server does. A thread that works for one store may call

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.movers.SharedQueue;
-import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 

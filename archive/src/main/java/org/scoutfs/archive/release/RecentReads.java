@@ -3,8 +3,8 @@ package org.scoutfs.archive.release;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 
 /**

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.ListAhead;
 

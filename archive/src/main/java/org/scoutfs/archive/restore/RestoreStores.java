@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 

@@ -7,13 +7,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.restore.ContentsChoice.Choice;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.restore.ContentsChoice.Choice;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.catalog.CatalogInode.Run;
 
 /**

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.inventory.Need;
+import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.bulk.FileFacts;
 
 /**

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.archive.inventory.Inventory;
+import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.prune.PruneLock;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.AgentLog;
@@ -25,7 +26,6 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.error.Counted;
 
 /**

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.space.SpaceMarks;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoresFixture;
+import org.scoutfs.archive.space.SpaceMarks;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.SpaceOffer;
 

@@ -3,8 +3,8 @@ package org.scoutfs.archive.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.pool.KnownStore.State;
+import org.scoutfs.archive.store.Fields;
 
 class ArchiveSettingsTest {
     private static final long YEAR = 365 * 24 * 3600;

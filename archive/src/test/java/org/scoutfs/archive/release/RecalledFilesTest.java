@@ -19,15 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.rules.RuledVolume;
-import org.scoutfs.archive.stage.Staging;
-import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.pool.StoresFixture;
+import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.fs.AttributeChanges;
 
 /** Dropping the blocks of a file that was staged is not a first release. */

@@ -12,13 +12,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.KnownStore.State;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.store.ArchiveStore;
 
 /** The stores of a volume have missed different changes of its settings. */
 class RestoreStoresTest {

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.pool.Setting;
 
 /** Roles and stores among the agents of two hosts. All times are simulated ones. */
 @Tag("slow")

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -17,7 +18,6 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.pool.Inheritance;
 
 /** Prunes stores that nothing else uses: the dry run is exact, and little more stays than is needed. */
 final class FinalPrune {

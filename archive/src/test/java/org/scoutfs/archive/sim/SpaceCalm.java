@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.sim.SimulatedStore.Fault;
 import org.scoutfs.archive.sim.SpaceFiles.File;
-import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.bulk.BulkOrder;
 
 /**

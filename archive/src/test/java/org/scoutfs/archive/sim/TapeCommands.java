@@ -1,9 +1,9 @@
 package org.scoutfs.archive.sim;
 
 import java.util.List;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.tape.agent.JobKinds;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.jobs.JobClient;

@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
-import org.scoutfs.archive.rules.AgentDefaults;
-import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.rules.AgentDefaults;
+import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.format.IndexMark;
 
 /** The lock of a store stands for a running agent in these tests. */

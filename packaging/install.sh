@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the built scoutfs command, the helpers of mount(8) and umount(8), the fence agent with its scripts, the units of systemd, manual pages,
+# Installs the built scoutfs command, its acceptance test, the helpers of mount(8) and umount(8), the fence agent with its scripts, the units of systemd, manual pages,
 # completion, the rotation of logs, and the header of the ioctls: at the paths of the reference's packages. Volumes may stay mounted.
 #
 #   packaging/install.sh PREFIX     for instance /usr or /usr/local
@@ -38,6 +38,11 @@ ln -sfn ../lib/scoutfs/scoutfs "$dest/bin/scoutfs"
 # where the reference's package has it
 ln -sfn ../lib/scoutfs/scoutfs "$dest/sbin/scoutfs"
 install -m 755 "$root/packaging/scoutfs-sysfs-shadow" "$dest/sbin/scoutfs-sysfs-shadow"
+rm -rf -- "$home/acceptance"
+install -d "$home/acceptance"
+install -m 644 "$root"/packaging/acceptance/*.py "$home/acceptance/"
+install -m 755 "$root/packaging/acceptance/scoutfs-acceptance" "$home/acceptance/"
+ln -sfn ../lib/scoutfs/acceptance/scoutfs-acceptance "$dest/bin/scoutfs-acceptance"
 
 for helper in mount.scoutfs umount.fuse.scoutfs; do
     sed "s|@SCOUTFS@|$prefix/bin/scoutfs|" "$root/packaging/$helper" > "$dest/sbin/$helper"

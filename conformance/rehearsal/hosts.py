@@ -34,6 +34,9 @@ class Host:
                     return (directory / name).read_text().strip()
         return ""
 
+    def run(self, *words: object, stdin: bytes = b"", killable: bool = False) -> bytes:
+        return run(*words, stdin=stdin, killable=killable)
+
     def archive(self, *words: object, killable: bool = False, excuse: Optional[Excuse] = None) -> bytes:
         """Runs 'scoutfs archive' for an administrator of this host."""
         return run(SCOUTFS, "archive", *words, "-p", self.path, killable=killable, excuse=excuse)

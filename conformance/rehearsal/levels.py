@@ -9,8 +9,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from commands import Finding
+from filesteps import MIB
 from hosts import Host
-from users import MIB, User
+from users import User
 
 # A value is level if its median grows by no more than a fifth and this much.
 SLACK = {"MiB": 16, "threads": 4, "descriptors": 8}

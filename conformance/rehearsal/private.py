@@ -50,7 +50,7 @@ def rehearse_privately(parser: argparse.ArgumentParser, programs: Callable[[argp
     print("seed", options.seed, flush=True)
     top = tempfile.mkdtemp(prefix="rehearsal.", dir=os.environ.get("TMPDIR", "/var/tmp"))
     # All processes and mounts end with this one. The shell is the first process in there, and reaps the daemons that have ended.
-    private = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", '"$@"; exit $?', "sh"]
+    private = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--uts", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", '"$@"; exit $?', "sh"]
     if subprocess.run([*private, sys.executable, *sys.argv, f"--seed={options.seed}", f"--inside={top}"], check=False).returncode:
         sys.exit(f"the logs, devices and stores are in {top}; journal.log there has all commands")
     shutil.rmtree(top)

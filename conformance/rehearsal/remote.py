@@ -2,11 +2,12 @@
 import random
 
 from commands import run
+from filesteps import MIB, Step, expect_names
 from hosts import Host
 from model import Folder, Model, compare, contents, size_of
 from nfs import NfsClient
 from servers import Ganesha, Samba
-from users import MIB, Step, User, expect_names
+from users import User
 
 
 class NfsUser(User):

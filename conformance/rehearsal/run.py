@@ -16,9 +16,11 @@ import threading
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[2] / "packaging/acceptance"))
 
 from commands import SCOUTFS, findings, run, say, spawn, together
 from faults import KINDS, Faults
+from filesteps import MIB, expect_names, read_with_cat
 from hosts import Host, Volume
 from levels import Levels
 from model import Model, compare, contents
@@ -26,7 +28,7 @@ from private import rehearse_privately
 from remote import NfsUser, SambaUser
 from stores import Stores, add_tape
 from upkeep import Upkeep
-from users import MIB, User, expect_names, read_with_cat
+from users import User
 
 # Shorter runs still warm up in their second half.
 LEVEL_SECONDS = 1800

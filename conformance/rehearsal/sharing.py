@@ -16,6 +16,7 @@ import sys
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[2] / "packaging/acceptance"))
 
 from commands import SCOUTFS, Finding, run, say, spawn, until
 from hosts import Host, Volume

@@ -6,46 +6,27 @@ import shutil
 import threading
 import time
 from pathlib import Path
-from typing import Callable, Iterable, Optional
+from typing import Optional
 
 from commands import HANG_SECONDS, SCOUTFS, Excuse, Finding, run
+from filesteps import MIB, FileSteps, Step, expect_names
 from hosts import Host
-from model import File, Folder, Model, Piece, compare, contents, size_of
+from model import File, Folder, Model, compare, contents, size_of
 
-MIB = 1 << 20
 # A stage request waits at the high watermark. While no program needs room, that lasts until other files were unused for so long.
 KEEP_SECONDS = 600
 # For the pace, a step counts as if it had moved at least so much: commands and small files cost time, too.
 STEP_BYTES = 4 * MIB
 
-Step = Callable[[Folder], int]
 
+class User(FileSteps):
+    """Adds the steps that need a home directory or the archive."""
 
-def expect_names(directory: Path, names: Iterable[str]) -> None:
-    found, expected = set(run("ls", "-A", directory).decode().split()), set(names)
-    if found != expected:
-        raise Finding(f"{directory} lacks {sorted(expected - found)}, and has {sorted(found - expected)} beyond the model")
-
-
-def read_with_cat(host: Host, folder: Folder) -> None:
-    path = host.path / folder.name
-    expect_names(path, folder.files)
-    found = run("env", "-C", path, "cat", *folder.files, killable=True)
-    at = 0
-    for name, file in folder.files.items():
-        compare(path / name, found[at:at + size_of(file)], contents(file))
-        at += size_of(file)
-    compare(f"what follows the files of {path}", found[at:], b"")
-
-
-class User:
-    """Each step returns how many bytes it has moved."""
+    host: Host
 
     def __init__(self, name: str, host: Host, model: Model, chance: random.Random, device_bytes: int) -> None:
+        super().__init__(host, model, chance)
         self.name = name
-        self.host = host
-        self.model = model
-        self.chance = chance
         self.device_bytes = device_bytes
         self.home = Path(name).absolute()
         self.steps: collections.Counter[str] = collections.Counter()
@@ -78,12 +59,6 @@ class User:
             self.write, self.write, self.write, self.copy, self.append, self.overwrite, self.move, self.remove, self.cat, self.cmp, self.fetch]
         return [*ordinary, *ordinary, self.stage, self.release, self.undelete]
 
-    def path(self, folder: Folder, name: str = "") -> Path:
-        return self.host.path / folder.name / name
-
-    def new_file(self, most_bytes: int) -> File:
-        return (Piece(self.chance.getrandbits(64), self.chance.randint(1, most_bytes)),)
-
     def at_home(self, files: dict[str, File]) -> Path:
         """Returns the user's directory outside of the volume, which then has just these files."""
         shutil.rmtree(self.home, ignore_errors=True)
@@ -106,52 +81,6 @@ class User:
             run("mkdir", target)
             run("tar", "-xC", target, stdin=run("tar", "-cC", source, "."), killable=True)
         self.model.add(folder)
-        return folder.size()
-
-    def copy(self, folder: Folder) -> int:
-        copy = Folder(self.model.new_name("d"), dict(folder.files))
-        run("cp", "-rT", self.path(folder), self.path(copy), killable=True)
-        self.model.add(copy)
-        return 2 * copy.size()
-
-    def append(self, folder: Folder) -> int:
-        name, more = self.chance.choice(list(folder.files)), self.new_file(256 << 10)
-        run("sh", "-c", 'cat >> "$0"', self.path(folder, name), stdin=contents(more))
-        folder.files[name] += more
-        folder.changed.add(name)
-        return size_of(more)
-
-    def overwrite(self, folder: Folder) -> int:
-        name, file = self.chance.choice(list(folder.files)), self.new_file(2 * MIB)
-        run("cp", self.at_home({name: file}) / name, self.path(folder, name), killable=True)
-        folder.files[name] = file
-        folder.changed.add(name)
-        return size_of(file)
-
-    def move(self, folder: Folder) -> int:
-        """Renames the folder, and moves one of its files into another one."""
-        before = self.path(folder)
-        folder.name = self.model.new_name("d")
-        run("mv", before, self.path(folder))
-        with self.model.take(self.chance) as other:
-            if other and len(folder.files) > 1:
-                name, new_name = self.chance.choice(list(folder.files)), self.model.new_name("f")
-                run("mv", self.path(folder, name), self.path(other, new_name))
-                other.files[new_name] = folder.files.pop(name)
-        return 0
-
-    def remove(self, folder: Folder) -> int:
-        run("rm", "-r", self.path(folder))
-        self.model.remove(folder)
-        return 0
-
-    def cat(self, folder: Folder) -> int:
-        read_with_cat(self.host, folder)
-        return folder.size()
-
-    def cmp(self, folder: Folder) -> int:
-        for name, file in folder.files.items():
-            run("sh", "-c", 'exec cmp - "$0" >&2', self.path(folder, name), stdin=contents(file), killable=True)
         return folder.size()
 
     def fetch(self, folder: Folder) -> int:

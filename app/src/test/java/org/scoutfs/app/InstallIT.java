@@ -34,6 +34,7 @@ class InstallIT {
                 "usr/sbin/mount.fuseblk.scoutfs",
                 "usr/sbin/umount.fuse.scoutfs",
                 "usr/sbin/scoutfs-sysfs-shadow",
+                "usr/bin/scoutfs-acceptance",
                 "usr/libexec/scoutfs-fenced/scoutfs-fenced",
                 "usr/libexec/scoutfs-fenced/fence-local")) {
             assertThat(dir.resolve(program)).isExecutable();

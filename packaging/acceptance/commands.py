@@ -1,4 +1,4 @@
-"""Runs programs and threads, keeps the journal, and collects the findings."""
+"""Runs programs and threads, keeps the journal, and collects the findings. The rehearsal uses this module too."""
 import contextlib
 import os
 import re
@@ -59,10 +59,11 @@ def say(text: str) -> None:
     print(f"{time.monotonic() - BEGAN:5.0f} s  {text}\n", end="", flush=True)
 
 
-def run(*words: object, stdin: bytes = b"", killable: bool = False, excuse: Optional[Excuse] = None, seconds: float = HANG_SECONDS) -> bytes:
+def run(*words: object, stdin: bytes = b"", killable: bool = False, excuse: Optional[Excuse] = None, seconds: float = HANG_SECONDS,
+        shown: str = "") -> bytes:
     """Returns the output of a program that has to succeed. The program is run again after a fault has killed it, or after an excused failure."""
     command = [str(word) for word in words]
-    shown = shlex.join(command).replace(SCOUTFS, "scoutfs")[:300]
+    shown = (shown or shlex.join(command).replace(SCOUTFS, "scoutfs"))[:300]
     while True:
         start = time.monotonic()
         note("runs " + shown)
@@ -75,7 +76,7 @@ def run(*words: object, stdin: bytes = b"", killable: bool = False, excuse: Opti
             raise Finding(f"{shown} (process {process.pid}) has not ended in {seconds:.0f} s") from None
         finally:
             victims.discard(process)
-        said = (output[-1500:] * (command[0] == SCOUTFS) + errors[-1500:]).decode(errors="replace").strip()
+        said = (output[-1500:] * shown.startswith("scoutfs ") + errors[-1500:]).decode(errors="replace").strip()
         note(f"exit code {process.returncode} after {time.monotonic() - start:.1f} s {said}")
         if process.returncode == 0:
             return output
@@ -93,12 +94,12 @@ def kill(process: subprocess.Popen[bytes]) -> None:
     until(lambda: process not in victims, f"the end of the killed process {process.pid}")
 
 
-def until(condition: Callable[[], object], what: str) -> None:
-    deadline = time.monotonic() + HANG_SECONDS
+def until(condition: Callable[[], object], what: str, seconds: float = HANG_SECONDS, pause_seconds: float = 0.05) -> None:
+    deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > deadline:
-            raise Finding(f"{what} has not come in {HANG_SECONDS:.0f} s")
-        time.sleep(0.05)
+            raise Finding(f"{what} has not come in {seconds:.0f} s")
+        time.sleep(pause_seconds)
 
 
 def together(work: Callable[[T], object], items: Iterable[T]) -> None:

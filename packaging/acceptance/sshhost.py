@@ -1,0 +1,82 @@
+"""A host of the site, which is reached as root through SSH."""
+import contextlib
+import shlex
+import subprocess
+from pathlib import Path
+from typing import Callable, Iterator
+
+from commands import Finding, note, run, until
+
+
+class SshHost:
+    def __init__(self, name: str, ssh: list[str], mount: Path, directory: str, seconds: float) -> None:
+        self.name = name
+        self.ssh = ssh
+        self.mount = mount
+        # All files of this run are below top, and the folders of the model are in path.
+        self.top = mount / directory
+        self.path = self.top / "users"
+        self.seconds = seconds
+
+    def command(self, *words: object) -> list[str]:
+        return [*self.ssh, "--", self.name, shlex.join(map(str, words))]
+
+    def run(self, *words: object, stdin: bytes = b"", killable: bool = False, shown: str = "") -> bytes:
+        shown = shown or shlex.join(map(str, words))[:200]
+        return run(*self.command(*words), stdin=stdin, killable=killable, seconds=self.seconds, shown=f"{shown} on {self.name}")
+
+    def text(self, *words: object) -> str:
+        return self.run(*words).decode(errors="replace").strip()
+
+    def script(self, shown: str, script: str, *arguments: object, stdin: bytes = b"") -> str:
+        """Runs a bash script, which gets the arguments as $1 and so on. Messages name it by the first parameter."""
+        return self.run("bash", "-euo", "pipefail", "-c", script, "bash", *arguments, stdin=stdin, shown=shown).decode(errors="replace").strip()
+
+    def archive(self, *words: object) -> str:
+        return self.text("scoutfs", "archive", *words, "-p", self.mount)
+
+    def fact(self, name: str) -> str:
+        """Returns a file of the mount's directory in /run, or an empty text if the mount has none."""
+        return self.script(f"reading the mount's {name}", """for d in /run/scoutfs/f.*; do
+            if [[ -e $d/$2 && $(< "$d/mountpoint") == "$(realpath "$1")" ]]; then cat "$d/$2"; fi; done""", self.mount, name)
+
+    def devices(self) -> list[str]:
+        """Returns the metadata device and the data device, under the names that they have on this host."""
+        return [self.fact("mount_options/metadev_path"), self.text("findmnt", "-no", "SOURCE", "--mountpoint", self.mount).splitlines()[-1]]
+
+    def until(self, condition: Callable[[], object], what: str) -> None:
+        until(condition, f"{what} on {self.name}", self.seconds, 0.5)
+
+    @contextlib.contextmanager
+    def background(self, name: str, script: str, *arguments: object, last: str = ":") -> Iterator["Background"]:
+        """Runs a script during a block, and then the script 'last'. The host also ends it in this way if the test dies, since its input closes."""
+        whole = f"trap '' HUP PIPE; set -m; ({script}) < /dev/null & job=$!; (cat; kill -- -$job) 2> /dev/null & set +m; wait $job; {last}"
+        note(f"starts the {name} on {self.name}")
+        job = Background(self, name, self.command("bash", "-o", "pipefail", "-c", whole, "bash", *arguments))
+        try:
+            yield job
+        finally:
+            job.stop()
+
+
+class Background:
+    def __init__(self, host: SshHost, name: str, command: list[str]) -> None:
+        self.host = host
+        self.name = name
+        self.log = Path(f"{host.name}-{name}.log")
+        with self.log.open("wb") as log:
+            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log)
+
+    def output(self) -> str:
+        return self.log.read_text(errors="replace")
+
+    def wait_for(self, text: str) -> None:
+        self.host.until(lambda: text in self.output() or self.process.poll() is not None, f"the start of the {self.name}")
+        if text not in self.output():
+            raise Finding(f"the {self.name} on {self.host.name} has ended: {self.output()[-1500:].strip()}")
+
+    def stop(self) -> None:
+        """Waits for the end of the script. If the host was switched off, SSH gives up within a minute."""
+        assert self.process.stdin
+        self.process.stdin.close()
+        self.host.until(lambda: self.process.poll() is not None, f"the end of the {self.name}")

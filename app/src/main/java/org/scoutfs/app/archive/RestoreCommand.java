@@ -213,6 +213,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private volatile Step step = Step.READING;
     private volatile long stateSeconds;
 
+    /** The log that may be showing a line of progress. */
+    private volatile @Nullable AgentLog progressLog;
+
     /**
      * The fsid of the lost volume, taken from the store with the newest state. Another store may have missed an earlier
      * restore.
@@ -358,6 +361,10 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     private void remark(String text) {
+        AgentLog log = progressLog;
+        if (log != null) {
+            log.clearProgress();
+        }
         spec.commandLine().getErr().println("restore: " + text);
         spec.commandLine().getErr().flush();
     }
@@ -409,6 +416,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     private int restoreVolume(Host host, StoreSet opened, Catalogs catalogs) throws FsException, InterruptedException {
         AgentLog log = ArchiveTarget.log(spec);
+        progressLog = log;
         StoreTakeover takeover = drill ? null : new StoreTakeover(host, opened.all());
         if (!drill) {
             catalogs.requireNewest();

@@ -128,7 +128,8 @@ public final class AgentLog {
         }
     }
 
-    synchronized void clearProgress() {
+    /** Removes the line of progress, for a caller that prints by itself. */
+    public synchronized void clearProgress() {
         live.clear();
     }
 }

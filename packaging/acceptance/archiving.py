@@ -124,7 +124,7 @@ class Archive:
         start = time.monotonic()
         drill.run("scoutfs", "archive", "restore", "--drill", "--only", "--store", place, "-Q", f"0,127.0.0.1,{DRILL_PORT}", meta, data)
         seconds = time.monotonic() - start
-        self.report.rates.append(f"{len(sums) / seconds:8.1f} files/s  restore from {place}: {len(sums)} files in {seconds:.0f} s")
+        self.report.rates.append(f"{len(sums) / seconds:8.1f} files/s  restore from {place}: {len(sums)} files in {seconds:.1f} s")
         drill.run("scoutfs", "mount", "-o", f"metadev_path={meta},quorum_slot_nr=0", data, drill.mount)
         different = sums ^ sums_of(drill)
         if different:

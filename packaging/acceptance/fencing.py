@@ -51,7 +51,7 @@ def check_harmless(cluster: Cluster, leader: SshHost) -> None:
     left = len(voters(cluster)) - 1
     if left < (slots // 2 + 1 if slots > 2 else 1):
         raise NotTried(f"without the leader, {left} of {slots} quorum slots are mounted, which elect no other: use three hosts with slots")
-    if len(re.findall(r" (fuse\.|fuseblk\.)?scoutfs ", leader.text("cat", "/proc/mounts"))) > 1:
+    if len(leader.script("listing the mounts", "shopt -s nullglob; echo {/run,/sys/fs}/scoutfs/f.*/ri[d]").split()) > 1:
         raise NotTried(f"the leader {leader.name} has another ScoutFS mount, which a fence could end: unmount that first")
     boot, network = Path("/proc/sys/kernel/random/boot_id"), "/proc/self/ns/net"
     if boot.exists() and leader.text("cat", boot) == boot.read_text().strip() and leader.text("readlink", network) == os.readlink(network):

@@ -46,4 +46,4 @@ class Sample:
             rate = f"{self.size / MIB / seconds:8.1f} MiB/s    {work}: {self.files} files of {self.file_bytes // MIB} MiB"
         else:
             rate = f"{self.files / seconds:8.1f} files/s  {work}: {self.files} files of {self.file_bytes >> 10} KiB"
-        report.rates.append(f"{rate} in {seconds:.0f} s")
+        report.rates.append(f"{rate} in {seconds:.1f} s")

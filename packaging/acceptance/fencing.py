@@ -18,7 +18,7 @@ WRITER = """mkdir "$1" && cd "$1" && for ((i = 1; ; i++)); do
     sum=$(head -c 100000 /dev/urandom | tee "f$i" | sha256sum) && sync "f$i" . && echo "${sum%% *}  f$i" || exit; done"""
 # The witness writes a counter to each device for as long as the daemon exists. So its writes arrive just as long as those of the daemon could.
 WITNESS = f"""for device in "$2" "$3"; do
-    while grep -qs '^State:.[^ZX]' "/proc/$1/status"; do echo $((++i)) | {shlex.join(probe.WRITE)} "of=$device"; sleep 0.2; done &
+    while grep -qs '^State:.[^ZX]' "/proc/$1/status"; do i=$((i + 1)); echo $i | {shlex.join(probe.WRITE)} "of=$device"; sleep 0.2; done &
 done; wait"""
 # The frozen daemon must never run again, whether or not it was fenced.
 END_MOUNT = '"$(dirname "$(command -v scoutfs)")/../libexec/scoutfs-fenced/fence-local" "$2" 127.0.0.1'

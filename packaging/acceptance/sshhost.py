@@ -30,7 +30,7 @@ class SshHost:
 
     def script(self, shown: str, script: str, *arguments: object, stdin: bytes = b"") -> str:
         """Runs a bash script, which gets the arguments as $1 and so on. Messages name it by the first parameter."""
-        return self.run("bash", "-euo", "pipefail", "-c", script, "bash", *arguments, stdin=stdin, shown=shown).decode(errors="replace").strip()
+        return self.run("bash", "--norc", "-euo", "pipefail", "-c", script, "bash", *arguments, stdin=stdin, shown=shown).decode(errors="replace").strip()
 
     def archive(self, *words: object) -> str:
         return self.text("scoutfs", "archive", *words, "-p", self.mount)
@@ -52,7 +52,7 @@ class SshHost:
         """Runs a script during a block, and then the script 'last'. The host also ends it in this way if the test dies, since its input closes."""
         whole = f"trap '' HUP PIPE; set -m; ({script}) < /dev/null & job=$!; (cat; kill -- -$job) 2> /dev/null & set +m; wait $job; {last}"
         note(f"starts the {name} on {self.name}")
-        job = Background(self, name, self.command("bash", "-o", "pipefail", "-c", whole, "bash", *arguments))
+        job = Background(self, name, self.command("bash", "--norc", "-o", "pipefail", "-c", whole, "bash", *arguments))
         try:
             yield job
         finally:

@@ -36,9 +36,11 @@ class SshHost:
         return self.text("scoutfs", "archive", *words, "-p", self.mount)
 
     def fact(self, name: str) -> str:
-        """Returns a file of the mount's directory in /run, or an empty text if the mount has none."""
-        return self.script(f"reading the mount's {name}", """for d in /run/scoutfs/f.*; do
-            if [[ -e $d/$2 && $(< "$d/mountpoint") == "$(realpath "$1")" ]]; then cat "$d/$2"; fi; done""", self.mount, name)
+        """Returns a file of the mount's directory in /run, or an empty text if the mount has none. A busy daemon lets a read time out."""
+        return self.script(f"reading the mount's {name}", """show() { until cat "$1"; do ((SECONDS < 120)) || exit 1; sleep 1; done; }
+            for d in /run/scoutfs/f.*; do
+                if [[ -e $d/$2 && $(show "$d/mountpoint") == "$(realpath "$1")" ]]; then show "$d/$2"; fi
+            done""", self.mount, name)
 
     def devices(self) -> list[str]:
         """Returns the metadata device and the data device, under the names that they have on this host."""

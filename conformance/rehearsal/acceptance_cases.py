@@ -13,7 +13,7 @@ from commands import SCOUTFS, run, say, together
 from private import rehearse_privately
 from sshsite import MOUNT, ROOT, SshSite
 
-CASES = ("clone", "cache", "other_files", "skipped", "lacking_store", "sound", "false_fence", "failing_fence")
+CASES = ("clone", "cache", "other_files", "skipped", "lacking_store", "cloned_store", "sound", "false_fence", "failing_fence")
 BOOT = f"""hostname "$0"; mount -t tmpfs tmpfs /run; mkdir /run/sshd; mount --bind "$0.fstab" /etc/fstab; mkdir -p {MOUNT}
 scoutfs fenced & /usr/sbin/sshd -Def sshd-config; exit"""
 
@@ -102,6 +102,11 @@ class Site(SshSite):
     def lacking_store(self) -> None:
         self.on(3, f"mount -t tmpfs tmpfs {self.here}/stores/b")
         self.test("lacking_store", 1, "failed +shared stores .* on host3.*stores/b", *self.stores)
+        self.on(3, f"umount {self.here}/stores/b")
+
+    def cloned_store(self) -> None:
+        self.on(3, f"cd {self.here}/stores; cp -a b clone; mount --bind clone b")
+        self.test("cloned_store", 1, "failed +shared stores .* on host3.*stores/b", *self.stores)
         self.on(3, f"umount {self.here}/stores/b")
 
     def sound(self) -> None:

@@ -56,8 +56,16 @@ class Archive:
         self.add_stores(hosts[0])
         self.first_host()
         self.report.remarks.append("The volume and its stores keep the files of the test: " + ", ".join(self.stores.values()))
+        again = []
         for host in hosts:
-            host.script("writing a file", 'head -c 5000 /dev/urandom > "$1"; sync "$1"', host.top / f"from-{host.name}")
+            write_file(host)
+            try:
+                host.archive("run", "--once")
+            except Finding:
+                # A host that saw a clone in an earlier test stops the others, until its turn has come.
+                again.append(host)
+        for host in reversed(again):
+            write_file(host)
             host.archive("run", "--once")
         self.expect_state("archived")
         for name in self.stores:
@@ -93,7 +101,7 @@ class Archive:
         host = self.first_host()
         with agents(self.cluster.hosts):
             for sample in self.samples:
-                with sample.timed(self.report, "check and release"):
+                with sample.timed(self.report, "release"):
                     host.archive("release", host.top / sample.name)
             host.archive("release", host.top)
         return f"{self.expect_state('offline')} files are offline"
@@ -132,6 +140,10 @@ class Archive:
         drill.archive("verify", "--all")
         with agents([drill], "--stage-only"):
             self.cluster.compare(drill)
+
+
+def write_file(host: SshHost) -> None:
+    host.script("writing a file", 'head -c 5000 /dev/urandom > "$1"; sync "$1"', host.top / f"from-{host.name}")
 
 
 def sums_of(host: SshHost) -> set[str]:

@@ -9,6 +9,8 @@ from report import Report
 from sshhost import SshHost
 
 OWN_DIRECTORY = re.compile(r"acceptance-\d{8}-\d{6}")
+STILL_MOUNTED = "The volume is still mounted."
+IDENTITY = ("sh", "-c", "cat /proc/sys/kernel/random/boot_id; readlink /proc/self/ns/net; :")
 HARDWARE = r"""scoutfs --version
 . /etc/os-release
 echo "$PRETTY_NAME, Linux $(uname -rm)" $(cat /sys/class/dmi/id/{sys_vendor,product_name} 2> /dev/null)
@@ -18,7 +20,8 @@ echo "memory: $(($(sed -n 's/^MemTotal:\(.*\)kB/\1/p' /proc/meminfo) / 1024)) Mi
 for link in /sys/class/net/*; do
     if speed=$(cat "$link/speed" 2> /dev/null) && ((speed > 0)); then echo "network: ${link##*/}, $speed Mbit/s, MTU $(< "$link/mtu")"; fi
 done"""
-DEVICES = """for device; do
+DEVICES = """kind=metadata; for device; do
+    printf '%s device: ' $kind; kind=data
     if [[ -b $device ]]; then lsblk -snio NAME,SIZE,TYPE,TRAN,VENDOR,MODEL "$device"; else stat -Lc '%n: a file of %s bytes' "$device"; fi
 done"""
 
@@ -40,6 +43,11 @@ class Cluster:
 
         self.report.hardware = {host.name: [] for host in self.hosts}
         together(look, self.hosts)
+        seen: dict[str, SshHost] = {}
+        for host in self.hosts:
+            first = seen.setdefault(host.text(*IDENTITY), host)
+            if first is not host:
+                raise Finding(f"{first.name} and {host.name} are the same host: name each host once")
         return f"root logs in on {len(self.hosts)} hosts, and they have ScoutFS"
 
     def mount(self) -> str:
@@ -47,10 +55,11 @@ class Cluster:
         volumes = {host.name: host.fact("fsid") for host in self.hosts}
         if len(set(volumes.values())) > 1 or "" in volumes.values():
             raise Finding("the hosts do not have one ScoutFS volume there: " + ", ".join(f"{name} has {fsid or 'none'}" for name, fsid in volumes.items()))
-        named = sorted(host.fact("rid") for host in self.hosts)
-        members = sorted(self.addresses())
-        if named != members:
-            raise Finding(f"the leader knows the mounts {' '.join(members)}, and these hosts have {' '.join(named)}: name each host of the volume once")
+        self.report.remarks.append(STILL_MOUNTED)
+        named = {host.fact("rid") for host in self.hosts}
+        others = [address for rid, address in self.addresses().items() if rid not in named]
+        if others:
+            raise Finding(f"the volume is also mounted at {', '.join(others)}: name all its hosts")
         for host in self.hosts:
             self.report.hardware[host.name] += [line.rstrip() for line in host.script("describing the devices", DEVICES, *host.devices()).splitlines()]
         return f"all hosts have mounted the volume {volumes[self.hosts[0].name]}"
@@ -116,5 +125,5 @@ class Cluster:
     def unmount_and_check(self) -> str:
         devices = self.hosts[0].devices()
         together(lambda host: host.run("scoutfs", "umount", host.mount), self.hosts)
-        self.report.remarks.append("The volume is unmounted.")
+        self.report.remarks.remove(STILL_MOUNTED)
         return self.hosts[0].text("scoutfs", "check", *devices).splitlines()[-1]

@@ -1,6 +1,5 @@
 """The steps that try the fence agents, and that have the leader fenced while it writes."""
 import contextlib
-import os
 import re
 import shlex
 import subprocess
@@ -8,8 +7,8 @@ import time
 from pathlib import Path
 
 import probe
-from cluster import Cluster
-from commands import Finding, say, together
+from cluster import IDENTITY, Cluster
+from commands import Finding, run, say, together
 from report import NotTried
 from sshhost import SshHost
 
@@ -53,8 +52,7 @@ def check_harmless(cluster: Cluster, leader: SshHost) -> None:
         raise NotTried(f"without the leader, {left} of {slots} quorum slots are mounted, which elect no other: use three hosts with slots")
     if len(leader.script("listing the mounts", "shopt -s nullglob; echo {/run,/sys/fs}/scoutfs/f.*/ri[d]").split()) > 1:
         raise NotTried(f"the leader {leader.name} has another ScoutFS mount, which a fence could end: unmount that first")
-    boot, network = Path("/proc/sys/kernel/random/boot_id"), "/proc/self/ns/net"
-    if boot.exists() and leader.text("cat", boot) == boot.read_text().strip() and leader.text("readlink", network) == os.readlink(network):
+    if leader.run(*IDENTITY) == run(*IDENTITY):
         raise NotTried(f"the test runs on the leader {leader.name}, and a fence could end it: run it on another machine")
 
 

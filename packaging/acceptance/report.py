@@ -40,6 +40,7 @@ class Report:
         self.results = {name: Result(Verdict.NOT_TRIED, "the test has ended early") for name in steps}
         for name, step in steps.items():
             say(f"{name} ...")
+            self.results[name] = Result(Verdict.NOT_TRIED, "a signal has stopped the test amid this step")
             try:
                 result = Result(Verdict.PASSED, step())
             except NotTried as e:

@@ -109,7 +109,7 @@ public final class HistoryAnswers {
         this.follows = follows;
         this.present = present;
         this.clock = clock;
-        this.open = new OpenStates(clock);
+        this.open = new OpenStates(stores.clock());
     }
 
     public static List<Answerer> of(Volume volume, StoreSet stores) {

@@ -13,7 +13,7 @@ from commands import SCOUTFS, run, say, together
 from private import rehearse_privately
 from sshsite import MOUNT, ROOT, SshSite
 
-CASES = ("clone", "cache", "other_files", "skipped", "lacking_store", "cloned_store", "sound", "false_fence", "failing_fence")
+CASES = ("clone", "cache", "other_files", "skipped", "lacking_store", "cloned_store", "sound", "false_fence", "dropped_logins", "failing_fence")
 BOOT = f"""hostname "$0"; mount -t tmpfs tmpfs /run; mkdir /run/sshd; mount --bind "$0.fstab" /etc/fstab; mkdir -p {MOUNT}
 scoutfs fenced & /usr/sbin/sshd -Def sshd-config; exit"""
 
@@ -70,8 +70,8 @@ class Site(SshSite):
 
     def test(self, name: str, code: int, pattern: str, *options: str) -> None:
         self.expect("/usr/bin/scoutfs-acceptance", name, code, pattern, "--size=16M", "--files=100", "--timeout=240", f"--seed={self.seed}", *options)
-        # A fenced host has a dead mount.
-        together(lambda n: self.on(n, f"grep -qs . /run/scoutfs/f.*/rid || umount -l {MOUNT} || :"), self.numbers)
+        # A fenced host has a dead mount, once its freezer has ended.
+        together(lambda n: self.on(n, f"pkill -f '^sleep infinity' || :; grep -qs . /run/scoutfs/f.*/rid || umount -l {MOUNT} || :"), self.numbers)
 
     def mount(self, *numbers: int) -> None:
         together(lambda n: self.on(n, f"mountpoint -q {MOUNT} || mount {MOUNT}"), numbers)
@@ -116,6 +116,10 @@ class Site(SshSite):
         self.fence_with("exit 0")
         self.test("false_fence", 1, "failed +fenced leader .*returns 0 without fencing", "--fence-leader")
 
+    def dropped_logins(self) -> None:
+        self.fence_with(f'test -z "$SCOUTFS_FENCED_REQ_IP" || ssh -F {self.config} "$SCOUTFS_FENCED_REQ_IP" pkill -f ^sshd.*:.root; exit 0')
+        self.test("dropped_logins", 1, "failed +fenced leader .*returns 0 without fencing", "--fence-leader")
+
     def failing_fence(self) -> None:
         self.fence_with('test -z "$SCOUTFS_FENCED_REQ_IP"')
         self.test("failing_fence", 1, "failed +fenced leader .*error indicated by fence action", "--fence-leader")
@@ -134,4 +138,4 @@ def rehearse(options: argparse.Namespace) -> None:
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--cases", nargs="*", choices=CASES, default=CASES, metavar="CASE", help="default: all of " + ", ".join(CASES))
 parser.add_argument("--then", metavar="COMMAND", help="run this in the site afterwards, where 'ssh -F ssh-config host1' logs in")
-rehearse_privately(parser, lambda _: ["ssh", "sshd", "losetup"], rehearse)
+rehearse_privately(parser, lambda _: ["ssh", "sshd", "losetup", "pkill"], rehearse)

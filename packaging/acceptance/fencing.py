@@ -1,5 +1,6 @@
 """The steps that try the fence agents, and that have the leader fenced while it writes."""
 import contextlib
+import functools
 import re
 import shlex
 import subprocess
@@ -64,13 +65,15 @@ def fence_leader(cluster: Cluster, consent: bool) -> str:
     others = [host for host in cluster.hosts if host is not leader]
     observer, folder = others[0], leader.top / "synced"
     pid, rid, devices = leader.fact("pid"), leader.fact("rid"), observer.devices()
-    with probe.borrowed(observer), leader.background("witness", WITNESS, pid, *leader.devices()), leader.background("writer", WRITER, folder) as writer:
+    # If a broken connection ended the witness or the mount at once, that would look like a fence.
+    lasting = functools.partial(leader.background, linger_seconds=2 * leader.seconds + 6 * QUIET_SECONDS)
+    with probe.borrowed(observer), lasting("witness", WITNESS, pid, *leader.devices()), leader.background("writer", WRITER, folder) as writer:
         writer.wait_for("  f20\n")
         quiet_seconds = max(QUIET_SECONDS, 3 * wait_for_witness(observer, devices))
         say(f"the daemon of the leader {leader.name} is frozen while it writes")
         cluster.hosts.remove(leader)
         cluster.report.remarks.append(f"The mount of {leader.name} was ended by force. Reboot that host before it mounts a volume again.")
-        with leader.background("freezer", 'kill -STOP "$1" && echo frozen && exec sleep infinity', pid, rid, last=END_MOUNT) as freezer:
+        with lasting("freezer", 'kill -STOP "$1" && echo frozen && exec sleep infinity', pid, rid, last=END_MOUNT) as freezer:
             freezer.wait_for("frozen")
             seconds = wait_for_recovery(others, folder, rid)
             expect_silence(observer, devices, leader, quiet_seconds)

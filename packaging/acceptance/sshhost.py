@@ -7,6 +7,8 @@ from typing import Callable, Iterator
 
 from commands import Finding, note, run, until
 
+STOP_SECONDS = 3
+
 
 class SshHost:
     def __init__(self, name: str, ssh: list[str], mount: Path, directory: str, seconds: float) -> None:
@@ -17,6 +19,7 @@ class SshHost:
         self.top = mount / directory
         self.path = self.top / "users"
         self.seconds = seconds
+        self.jobs: list[Background] = []
 
     def command(self, *words: object) -> list[str]:
         return [*self.ssh, "--", self.name, shlex.join(map(str, words))]
@@ -39,7 +42,9 @@ class SshHost:
         """Returns a file of the mount's directory in /run, or an empty text if the mount has none. A busy daemon lets a read time out."""
         return self.script(f"reading the mount's {name}", """show() { until cat "$1"; do ((SECONDS < 120)) || exit 1; sleep 1; done; }
             for d in /run/scoutfs/f.*; do
-                if [[ -e $d/$2 && $(show "$d/mountpoint") == "$(realpath "$1")" ]]; then show "$d/$2"; fi
+                [[ -e $d/$2 ]] || continue
+                mountpoint=$(show "$d/mountpoint")
+                if [[ $mountpoint == "$(realpath "$1")" ]]; then show "$d/$2"; fi
             done""", self.mount, name)
 
     def devices(self) -> list[str]:
@@ -50,15 +55,28 @@ class SshHost:
         until(condition, f"{what} on {self.name}", self.seconds, 0.5)
 
     @contextlib.contextmanager
-    def background(self, name: str, script: str, *arguments: object, last: str = ":") -> Iterator["Background"]:
-        """Runs a script during a block, and then the script 'last'. The host also ends it in this way if the test dies, since its input closes."""
-        whole = f"trap '' HUP PIPE; set -m; ({script}) < /dev/null & job=$!; (cat; kill -- -$job) 2> /dev/null & set +m; wait $job; {last}"
+    def background(self, name: str, script: str, *arguments: object, last: str = ":", linger_seconds: float = 0) -> Iterator["Background"]:
+        """Runs a script during a block, and then the script 'last'. If the test dies or the connection breaks, the host does that after linger_seconds."""
+        # The process group of a job that has ended can be given to another process.
+        stopper = f"read -r || sleep {linger_seconds}; kill -0 $$ && kill -- -$job"
+        whole = f"trap '' HUP PIPE; set -m; ({script}) < /dev/null & job=$!; ({stopper}) &> /dev/null & set +m; wait $job; {last}"
         note(f"starts the {name} on {self.name}")
         job = Background(self, name, self.command("bash", "--norc", "-o", "pipefail", "-c", whole, "bash", *arguments))
+        self.jobs.append(job)
         try:
             yield job
         finally:
-            job.stop()
+            job.ask_to_stop()
+            # If the host was switched off, SSH gives up within a minute.
+            self.until(lambda: job.process.poll() is not None, f"the end of the {name}")
+
+    def disconnect(self) -> None:
+        for job in self.jobs:
+            job.ask_to_stop()
+        for job in self.jobs:
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                job.process.wait(STOP_SECONDS)
+        subprocess.run([*self.ssh, "-O", "exit", self.name], capture_output=True, check=False)
 
 
 class Background:
@@ -67,7 +85,7 @@ class Background:
         self.name = name
         self.log = Path(f"{host.name}-{name}.log")
         with self.log.open("wb") as log:
-            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log)
+            self.process = subprocess.Popen(command, bufsize=0, stdin=subprocess.PIPE, stdout=log, stderr=log)
 
     def output(self) -> str:
         return self.log.read_text(errors="replace")
@@ -77,8 +95,7 @@ class Background:
         if text not in self.output():
             raise Finding(f"the {self.name} on {self.host.name} has ended: {self.output()[-1500:].strip()}")
 
-    def stop(self) -> None:
-        """Waits for the end of the script. If the host was switched off, SSH gives up within a minute."""
+    def ask_to_stop(self) -> None:
         assert self.process.stdin
-        self.process.stdin.close()
-        self.host.until(lambda: self.process.poll() is not None, f"the end of the {self.name}")
+        with contextlib.suppress(BrokenPipeError):
+            self.process.stdin.write(b"\n")

@@ -43,6 +43,7 @@ class CephFenceIT {
         network = new StorageNetwork(dir);
         network.open();
         // Over protocol v1, a client may send a command before it knows the fsid, and gets EPERM.
+        // A placement group whose only OSD was stopped beyond its read lease, 0.8 of the grace, can stay unreadable.
         Files.writeString(config(), """
             [global]
             fsid = 11111111-2222-3333-4444-555555555555
@@ -54,6 +55,7 @@ class CephFenceIT {
             osd objectstore = memstore
             memstore device bytes = 268435456
             osd pool default size = 1
+            osd heartbeat grace = 600
             osd class update on start = false
             run dir = %1$s
             admin socket = %1$s/$name.asok

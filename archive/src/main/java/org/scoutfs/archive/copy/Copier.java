@@ -86,7 +86,8 @@ public final class Copier {
             throws IOException, FsException {
         long size = as.size();
         boolean summed = ContentsSum.isAffordable(size, as.holeBytes(), given);
-        try (Arena arena = Arena.ofConfined();
+        // Another thread may hash the parts after the first.
+        try (Arena arena = size > PART ? Arena.ofShared() : Arena.ofConfined();
                 ObjectWriter writer = store.write(withStoredBytes(as, file))) {
             if (summed) {
                 writer.beginSum(shared);

@@ -55,7 +55,7 @@ public final class StoreSet implements AutoCloseable {
     private final Host host;
     private final Map<Long, StoreHealth> health = new HashMap<>();
     private final Map<Long, Inheritance> inherited = new LinkedHashMap<>();
-    private final SharedSums sums = new SharedSums();
+    private final SharedSums sums;
 
     /**
      * A store that could not be opened.
@@ -118,6 +118,7 @@ public final class StoreSet implements AutoCloseable {
         this.missing = List.copyOf(missing);
         this.settings = settings;
         this.host = host;
+        this.sums = new SharedSums(digest -> host.threads().platform("archive-digest", digest));
         stores.forEach(store -> health.put(store.id(), new StoreHealth(store, host, stores.size() == 1)));
         apply(settings);
         for (KnownStore retired : settings.stores()) {

@@ -5,11 +5,16 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * Computes the {@link ContentsSum} of a file once for its copies in all stores. The copy that comes to a part first
  * adds it to the sum, so no copy waits for another store. This optimization saves each further store one of its two
  * passes of SHA-256 ({@code bench/run transfers two-stores}). Thread-safe.
+ *
+ * <p>The copy that adds a part has another thread compute the part's digest meanwhile. Otherwise one file could be
+ * stored at no more than half of the rate at which a processor hashes ({@code bench/run transfers far-large}).
  *
  * <p>Each copy reads the file itself, and the data device may give them different bytes. So a copy gets the sum only if
  * the digests of its own parts are those of the parts that were added.
@@ -19,6 +24,17 @@ public final class SharedSums {
     private static final int MAX_FILES = 2048;
 
     private final SequencedMap<Key, Sum> recent = new LinkedHashMap<>();
+    private final Executor digests;
+
+    /** Creates sums that do all their work on the calling thread. */
+    public SharedSums() {
+        this(Runnable::run);
+    }
+
+    /** Creates sums that compute the digests of parts with an executor, whose threads must be able to read them. */
+    public SharedSums(Executor digests) {
+        this.digests = digests;
+    }
 
     private record Key(long ino, long version, long size) {}
 
@@ -37,7 +53,7 @@ public final class SharedSums {
     }
 
     /** The sum of the parts that any copy has added so far. */
-    private static final class Sum {
+    private final class Sum {
         private final ContentsSum contents = new ContentsSum();
         private final MessageDigest parts = Digests.sha256();
 
@@ -46,19 +62,25 @@ public final class SharedSums {
 
         /** Adds a part unless it was added, and returns its digest. */
         byte[] add(long offset, MemorySegment part) {
-            byte[] digest = offset == 0 ? null : Digests.of(part);
             if (offset == end) {
                 synchronized (this) {
                     if (offset == end) {
-                        end += part.byteSize();
-                        contents.add(part);
-                        // The sum of the first part is also its digest.
-                        digest = digest == null ? contents.digest() : digest;
-                        identify(parts, offset, digest);
+                        return append(offset, part);
                     }
                 }
             }
-            return digest == null ? Digests.of(part) : digest;
+            return Digests.of(part);
+        }
+
+        private byte[] append(long offset, MemorySegment part) {
+            // The sum of the first part is also its digest.
+            CompletableFuture<byte[]> ofPart =
+                    offset == 0 ? null : CompletableFuture.supplyAsync(() -> Digests.of(part), digests);
+            end += part.byteSize();
+            contents.add(part);
+            byte[] digest = ofPart == null ? contents.digest() : ofPart.join();
+            identify(parts, offset, digest);
+            return digest;
         }
 
         void addZerosUntil(long offset) {

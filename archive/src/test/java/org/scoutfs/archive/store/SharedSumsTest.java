@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.format.Timespec;
 
@@ -16,7 +17,11 @@ class SharedSumsTest {
 
     private final long seed = new Random().nextLong();
     private final Random random = new Random(seed);
-    private final SharedSums sums = new SharedSums();
+    private final AtomicInteger helpers = new AtomicInteger();
+    private final SharedSums sums = new SharedSums(digest -> {
+        helpers.incrementAndGet();
+        Thread.ofPlatform().start(digest);
+    });
     private final byte[] contents = new byte[PARTS * PART];
 
     SharedSumsTest() {
@@ -60,6 +65,14 @@ class SharedSumsTest {
         for (SharedSums.Share share : shares) {
             assertThat(share.text()).as("seed %d", seed).isEqualTo(ContentsSum.of(MemorySegment.ofArray(contents)));
         }
+    }
+
+    @Test
+    void onlyAPartThatIsHashedTwiceTakesAnotherThread() {
+        random.nextBytes(contents);
+
+        assertThat(sumOf(contents)).as("seed %d", seed).isEqualTo(sumOf(contents));
+        assertThat(helpers).hasValue(PARTS - 1);
     }
 
     @Test

@@ -73,7 +73,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         172,
                         "a restore takes the first catalog, however old",
-                        "stores/Catalogs.use",
+                        "pool/Catalogs.use",
                         "sort",
                         "has the newer",
                         Feature.RESTORES,

@@ -1,7 +1,7 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -212,7 +212,7 @@ final class StoreTasks {
     }
 
     private void awaitFlush(List<StoreTasks> all) throws InterruptedException {
-        Map<StoreTasks, Long> asked = new HashMap<>();
+        Map<StoreTasks, Long> asked = new LinkedHashMap<>();
         all.forEach(tasks -> asked.put(tasks, tasks.flushesAsked.incrementAndGet()));
         threads.wake();
         threads.pause(

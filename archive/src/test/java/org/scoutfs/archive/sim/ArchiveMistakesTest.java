@@ -71,7 +71,7 @@ class ArchiveMistakesTest {
                         "lists it as null",
                         Feature.RESTORES),
                 leftOut(
-                        172,
+                        28,
                         "a restore takes the first catalog, however old",
                         "pool/Catalogs.use",
                         "sort",

@@ -3,6 +3,7 @@ package org.scoutfs.app.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -167,6 +168,29 @@ class ArchiveIT {
             }
             volume.unmount();
             volume.check();
+        }
+    }
+
+    /** The agent has to open it by its number, although it has no name any more. */
+    @Test
+    void aReleasedFileThatIsRemovedWhileItIsOpenCanBeRead() throws Exception {
+        try (TestVolume volume = TestVolume.create(dir, PORT + 2)) {
+            volume.mount("");
+            Path file = Files.writeString(volume.mountPoint().resolve("file"), "contents");
+            Programs.succeed(RUN_SECONDS, List.of("sync", file.toString()));
+            try (ArchiveAgent agent = new ArchiveAgent(volume.mountPoint(), dir)) {
+                agent.succeed(RUN_SECONDS, "run", "--once", "--release-after", "0");
+                try (IoctlFile released = IoctlFile.open(file.toString(), OpenFlags.O_RDONLY)) {
+                    assertThat(released.statMore().offlineBlocks()).isEqualTo(1);
+                }
+                try (InputStream held = Files.newInputStream(file)) {
+                    Files.delete(file);
+                    agent.start("--stage-only");
+                    assertThat(held.readAllBytes()).isEqualTo("contents".getBytes(StandardCharsets.US_ASCII));
+                }
+                agent.stop();
+            }
+            volume.unmount();
         }
     }
 

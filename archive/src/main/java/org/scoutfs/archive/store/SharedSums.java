@@ -76,7 +76,7 @@ public final class SharedSums {
             // The sum of the first part is also its digest.
             CompletableFuture<byte[]> ofPart =
                     offset == 0 ? null : CompletableFuture.supplyAsync(() -> Digests.of(part), digests);
-            end += part.byteSize();
+            end = offset + part.byteSize();
             contents.add(part);
             byte[] digest = ofPart == null ? contents.digest() : ofPart.join();
             identify(parts, offset, digest);

@@ -1,6 +1,5 @@
 package org.scoutfs.bulk;
 
-import java.io.ByteArrayOutputStream;
 import java.lang.foreign.MemorySegment;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -73,7 +72,7 @@ public record FileFacts(
     }
 
     /** Marks, the archive's records, and what others say to the archive. */
-    private static boolean isIncluded(String name) {
+    static boolean isIncluded(String name) {
         return Marks.isMark(name)
                 || name.startsWith("scoutfs.hide.archive")
                 || name.equals(OfflineVersion.NAME)
@@ -133,36 +132,43 @@ public record FileFacts(
     /** Its places in one index. */
     public List<IndexMark> marks(IndexMark.Kind kind) {
         List<IndexMark> marks = new ArrayList<>();
-        for (String name : attributes.keySet()) {
+        attributes.forEach((name, _) -> {
             IndexMark mark = kind.parse(name);
             if (mark != null) {
                 marks.add(mark);
             }
-        }
+        });
         marks.sort((a, b) -> Long.compareUnsigned(a.minor(), b.minor()));
         return marks;
     }
 
     public byte[] encode() {
-        ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.LITTLE_ENDIAN);
-        stat.write(MemorySegment.ofArray(header.array()), 0);
-        header.position(FileStat.SIZE)
+        List<byte[]> texts = new ArrayList<>();
+        attributes.forEach((name, value) -> {
+            texts.add(WireText.bytes(name));
+            texts.add(WireText.bytes(value));
+        });
+        links.forEach(link -> texts.add(WireText.bytes(link.name)));
+        int bytes = HEADER + links.size() * Long.BYTES;
+        for (byte[] text : texts) {
+            bytes += Short.BYTES + text.length;
+        }
+        ByteBuffer out = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        stat.write(MemorySegment.ofArray(out.array()), 0);
+        out.position(FileStat.SIZE)
                 .putLong(version)
                 .putLong(metaSeq)
                 .putLong(ctime.seconds())
                 .putInt(ctime.nanos());
-        header.putInt(attributes.size()).putInt(links.size());
-        ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
-        out.writeBytes(header.array());
-        attributes.forEach((name, value) -> {
-            WireText.write(out, name);
-            WireText.write(out, value);
-        });
-        for (Link link : links) {
-            WireText.writeNumber(out, link.directory);
-            WireText.write(out, link.name);
+        out.putInt(attributes.size()).putInt(links.size());
+        int firstLink = 2 * attributes.size();
+        for (int i = 0; i < texts.size(); i++) {
+            if (i >= firstLink) {
+                out.putLong(links.get(i - firstLink).directory);
+            }
+            out.putShort((short) texts.get(i).length).put(texts.get(i));
         }
-        return out.toByteArray();
+        return out.array();
     }
 
     /**

@@ -9,11 +9,16 @@ import org.scoutfs.libc.NameText;
 final class WireText {
     private WireText() {}
 
-    static void write(ByteArrayOutputStream out, String text) {
+    static byte[] bytes(String text) {
         byte[] bytes = NameText.encode(text);
         if (bytes.length > 0xffff) {
             throw new IllegalArgumentException("a text of " + bytes.length + " bytes");
         }
+        return bytes;
+    }
+
+    static void write(ByteArrayOutputStream out, String text) {
+        byte[] bytes = bytes(text);
         out.write(bytes.length);
         out.write(bytes.length >>> Byte.SIZE);
         out.writeBytes(bytes);

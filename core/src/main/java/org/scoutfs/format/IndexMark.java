@@ -16,6 +16,8 @@ public record IndexMark(Kind kind, long high, long low) {
     /** The second number of the release request for a file that is staged only to be copied into a store. */
     public static final long FOR_COPY = 1;
 
+    private static final String MAX_MINOR = Long.toUnsignedString(-1);
+
     /** The indexes, and what their numbers are. */
     public enum Kind {
         /** A user has asked for the contents: user id, and the Unix time at which they were archived. */
@@ -54,13 +56,20 @@ public record IndexMark(Kind kind, long high, long low) {
             if (!name.startsWith(prefix)) {
                 return null;
             }
-            try {
-                String minor = name.substring(prefix.length());
-                long number = Long.parseUnsignedLong(minor);
-                return Long.toUnsignedString(number).equals(minor) ? of(this, number) : null;
-            } catch (NumberFormatException e) {
-                return null;
+            long number = 0;
+            for (int i = prefix.length(); i < name.length(); i++) {
+                int digit = name.charAt(i) - '0';
+                if (digit < 0 || digit > 9) {
+                    return null;
+                }
+                number = 10 * number + digit;
             }
+            int digits = name.length() - prefix.length();
+            boolean plain = digits == 1 || digits > 1 && name.charAt(prefix.length()) != '0';
+            boolean fits = digits < MAX_MINOR.length()
+                    || digits == MAX_MINOR.length()
+                            && name.substring(prefix.length()).compareTo(MAX_MINOR) <= 0;
+            return plain && fits ? of(this, number) : null;
         }
     }
 

@@ -13,12 +13,25 @@ class IndexMarkTest {
             IndexMark mark = new IndexMark(kind, IndexMark.MAX_NUMBER, 7);
             assertThat(IndexMark.parse(mark.name())).isEqualTo(mark);
         }
+        for (long minor : new long[] {0, -1}) {
+            IndexMark mark = IndexMark.of(IndexMark.Kind.PIN, minor);
+            assertThat(IndexMark.parse(mark.name())).isEqualTo(mark);
+        }
         assertThat(new IndexMark(IndexMark.Kind.PIN, 1, 2).name())
                 .isEqualTo("scoutfs.hide.indx.mark.pin.242.4294967298");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pin.242.", "pin.242.+1", "pin.242.01", "pin.240.1", "pin.242.18446744073709551616"})
+    @ValueSource(
+            strings = {
+                "pin.242.",
+                "pin.242.+1",
+                "pin.242.01",
+                "pin.242.1x",
+                "pin.242.100000000000000000000",
+                "pin.240.1",
+                "pin.242.18446744073709551616"
+            })
     void otherNamesAreNoMarks(String rest) {
         assertThat(IndexMark.parse(Marks.INDEX + rest)).isNull();
     }

@@ -7,10 +7,10 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -190,8 +190,11 @@ public record ArchiveSettings(
      * gives to any user.
      */
     public static Set<Long> unusable(FileFacts file) {
-        return Stream.of(Objects.requireNonNullElse(file.attribute(FileFacts.ARCHIVE_SETTINGS), "")
-                        .split(" "))
+        String line = file.attribute(FileFacts.ARCHIVE_SETTINGS);
+        if (line == null) {
+            return new HashSet<>();
+        }
+        return Stream.of(line.split(" "))
                 .filter(word -> word.matches("\\p{XDigit}{16}"))
                 .map(HexFormat::fromHexDigitsToLong)
                 .collect(Collectors.toSet());

@@ -76,7 +76,10 @@ public record ArchiveRecord(
      * Returns the record for one store from an inode of the catalog, like {@link #of(long, VolumeFile, ArchiveStore)}.
      */
     public static @Nullable ArchiveRecord of(long ino, CatalogInode inode, ArchiveStore store) {
-        return parseIfOwn(attribute(inode, store.recordName()), ino, store);
+        // A pass over a catalog sees each record once, so it bypasses the cache.
+        String text = attribute(inode, store.recordName());
+        ArchiveRecord record = text == null ? null : RecordWords.parse(text, _ -> true);
+        return record != null && record.isFor(ino, store.id()) ? record : null;
     }
 
     /** Returns the interim copy from an inode of the catalog, like {@link #interim(long, VolumeFile, ArchiveStore)}. */
@@ -194,10 +197,12 @@ public record ArchiveRecord(
      * count.
      */
     public static List<ArchiveRecord> copies(FileFacts file) {
-        VolumeFile.State state = VolumeFile.State.of(file);
-        return ParsedRecords.copies(
-                file,
-                () -> all(file).stream().filter(record -> record.covers(state)).toList());
+        return ParsedRecords.copies(file, () -> {
+            VolumeFile.State state = VolumeFile.State.of(file);
+            List<ArchiveRecord> records = all(file);
+            records.removeIf(record -> !record.covers(state));
+            return List.copyOf(records);
+        });
     }
 
     /** Whether another record, which the inode has at the same time, refers to the same contents. */

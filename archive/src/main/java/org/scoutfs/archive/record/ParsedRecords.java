@@ -13,15 +13,18 @@ import org.scoutfs.bulk.FileFacts;
  * costs another parse.
  */
 final class ParsedRecords {
-    /** The size of the cache: enough for a batch of files in several stores. The entries take up to 6 MiB. */
-    private static final int SLOTS = 8192;
+    /**
+     * The size of the cache: enough for a batch of files in several stores. Each collection of garbage copies the
+     * entries, up to 3 MiB.
+     */
+    private static final int SLOTS = 4096;
 
     private static final AtomicReferenceArray<@Nullable Parsed> RECENT = new AtomicReferenceArray<>(SLOTS);
 
     private record Parsed(String text, @Nullable ArchiveRecord record) {}
 
-    /** The last file whose copies were asked for. Most questions about a file follow each other. */
-    private static volatile @Nullable Copies last;
+    /** The last file whose copies a thread has asked for. Most questions about a file follow each other. */
+    private static final ThreadLocal<@Nullable Copies> LAST = new ThreadLocal<>();
 
     private record Copies(FileFacts file, List<ArchiveRecord> records) {}
 
@@ -29,10 +32,10 @@ final class ParsedRecords {
 
     @SuppressWarnings("ReferenceEquality") // Facts never change, and comparing them would cost what this saves.
     static List<ArchiveRecord> copies(FileFacts file, Supplier<List<ArchiveRecord>> finder) {
-        Copies known = last;
+        Copies known = LAST.get();
         if (known == null || known.file != file) {
             known = new Copies(file, finder.get());
-            last = known;
+            LAST.set(known);
         }
         return known.records;
     }

@@ -37,15 +37,17 @@ public final class FileReview {
 
     private final RuledFile file;
     private final FileFacts facts;
-    private final List<ArchiveRecord> copies;
     private final long now;
     private final List<AttributeChange> changes = new ArrayList<>();
 
     FileReview(RuledFile file, long now) {
         this.file = file;
         this.facts = file.facts();
-        this.copies = ArchiveRecord.copies(facts);
         this.now = now;
+    }
+
+    private List<ArchiveRecord> copies() {
+        return ArchiveRecord.copies(facts);
     }
 
     /** Whether the file will have a mark that depends on its rule once the changes are applied. */
@@ -54,13 +56,13 @@ public final class FileReview {
     }
 
     private boolean isCandidate() {
-        return facts.stat().onlineBlocks() > 0 && !copies.isEmpty();
+        return facts.stat().onlineBlocks() > 0 && !copies().isEmpty();
     }
 
     /** Whether the file has no copy, and its rule requires none. */
     private boolean isInNoStore() {
         Set<Long> named = file.rule().stores();
-        return named != null && named.isEmpty() && copies.isEmpty();
+        return named != null && named.isEmpty() && copies().isEmpty();
     }
 
     /**
@@ -109,12 +111,16 @@ public final class FileReview {
      * between leaves the file in an index twice, and not missing.
      */
     private void replace(List<IndexMark> present, List<IndexMark> wanted) {
-        wanted.stream()
-                .filter(mark -> !present.contains(mark))
-                .forEach(mark -> changes.add(AttributeChange.add(file.ino(), mark)));
-        present.stream()
-                .filter(mark -> !wanted.contains(mark))
-                .forEach(mark -> changes.add(AttributeChange.remove(file.ino(), mark)));
+        for (IndexMark mark : wanted) {
+            if (!present.contains(mark)) {
+                changes.add(AttributeChange.add(file.ino(), mark));
+            }
+        }
+        for (IndexMark mark : present) {
+            if (!wanted.contains(mark)) {
+                changes.add(AttributeChange.remove(file.ino(), mark));
+            }
+        }
     }
 
     /**
@@ -133,7 +139,7 @@ public final class FileReview {
     }
 
     private long archivedSeconds() {
-        return copies.stream().mapToLong(ArchiveRecord::archivedSeconds).max().orElse(0);
+        return copies().stream().mapToLong(ArchiveRecord::archivedSeconds).max().orElse(0);
     }
 
     /**
@@ -147,7 +153,7 @@ public final class FileReview {
         for (IndexMark mark : facts.marks(Kind.EXCLUDED)) {
             boolean due = named == null || named.stream().anyMatch(store -> Exclusion.isOf(mark, store));
             boolean copied =
-                    facts.stat().size() == 0 || copies.stream().anyMatch(copy -> Exclusion.isOf(mark, copy.store()));
+                    facts.stat().size() == 0 || copies().stream().anyMatch(copy -> Exclusion.isOf(mark, copy.store()));
             if (!due || !copied) {
                 wanted.add(Exclusion.mark(mark.low(), due));
             }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.rules.RuleBook;
@@ -81,10 +82,13 @@ final class Pins {
                 changes.add(AttributeChange.remove(file.ino(), PinLimits.totalMark(pin.low())));
             }
         }
-        file.attributes().keySet().stream()
-                .filter(name -> name.startsWith(TOTALS) && !totals.contains(name))
-                .sorted()
-                .forEach(name -> changes.add(AttributeChange.remove(file.ino(), name)));
+        Set<String> stale = new TreeSet<>();
+        file.attributes().forEach((name, _) -> {
+            if (name.startsWith(TOTALS) && !totals.contains(name)) {
+                stale.add(name);
+            }
+        });
+        stale.forEach(name -> changes.add(AttributeChange.remove(file.ino(), name)));
         return changes;
     }
 

@@ -27,10 +27,8 @@ public record RuledFile(FileFacts facts, Rule rule) {
 
     /** Returns the Unix time until which the file is pinned; 0 if it has no pin. */
     public long pinnedUntil() {
-        return facts.marks(IndexMark.Kind.PIN).stream()
-                .mapToLong(IndexMark::high)
-                .max()
-                .orElse(0);
+        List<IndexMark> pins = facts.marks(IndexMark.Kind.PIN);
+        return pins.isEmpty() ? 0 : pins.getLast().high();
     }
 
     /**

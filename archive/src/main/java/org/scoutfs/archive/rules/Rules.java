@@ -27,6 +27,8 @@ public final class Rules {
     private final List<Condition> conditions;
     private final List<Rule> rules;
     private final PinLimits pins;
+    private final boolean needsPaths;
+    private final boolean needsNames;
 
     Rules(String id, List<Clause> clauses, PinLimits pins) {
         this.id = id;
@@ -34,6 +36,10 @@ public final class Rules {
         this.conditions = clauses.stream().map(Clause::condition).toList();
         this.rules = clauses.stream().map(Clause::rule).toList();
         this.pins = pins;
+        this.needsPaths =
+                conditions.stream().anyMatch(condition -> !condition.path().isEmpty());
+        this.needsNames = needsPaths
+                || conditions.stream().anyMatch(condition -> !condition.names().isEmpty());
     }
 
     /**
@@ -71,12 +77,11 @@ public final class Rules {
     }
 
     boolean needsPaths() {
-        return conditions.stream().anyMatch(condition -> !condition.path().isEmpty());
+        return needsPaths;
     }
 
     boolean needsNames() {
-        return needsPaths()
-                || conditions.stream().anyMatch(condition -> !condition.names().isEmpty());
+        return needsNames;
     }
 
     PathState root() {

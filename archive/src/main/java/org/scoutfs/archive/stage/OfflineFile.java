@@ -76,6 +76,9 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
 
     /** Returns a key that is the same for files whose copies are in the same objects. */
     String objects() {
+        if (copies.size() == 1) {
+            return copies.getFirst().location().object();
+        }
         return copies.isEmpty()
                 ? "inode " + Long.toUnsignedString(ino)
                 : String.join(

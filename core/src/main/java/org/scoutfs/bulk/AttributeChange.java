@@ -39,13 +39,23 @@ public record AttributeChange(
 
     public static byte[] encode(List<AttributeChange> changes) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (AttributeChange change : changes) {
-            WireText.writeNumber(out, change.ino);
-            WireText.write(out, change.name);
-            out.write(change.value == null ? 0 : 1);
-            WireText.write(out, change.value == null ? "" : change.value);
-        }
+        changes.forEach(change -> change.write(out));
         return out.toByteArray();
+    }
+
+    void write(ByteArrayOutputStream out) {
+        WireText.writeNumber(out, ino);
+        WireText.write(out, name);
+        out.write(value == null ? 0 : 1);
+        WireText.write(out, value == null ? "" : value);
+    }
+
+    static AttributeChange read(ByteBuffer from) {
+        long ino = from.getLong();
+        String name = WireText.read(from);
+        boolean sets = from.get() != 0;
+        String value = WireText.read(from);
+        return new AttributeChange(ino, name, sets ? value : null);
     }
 
     static List<AttributeChange> decode(MemorySegment in) throws FsException {
@@ -53,11 +63,7 @@ public record AttributeChange(
         List<AttributeChange> changes = new ArrayList<>();
         try {
             while (from.hasRemaining()) {
-                long ino = from.getLong();
-                String name = WireText.read(from);
-                boolean sets = from.get() != 0;
-                String value = WireText.read(from);
-                changes.add(new AttributeChange(ino, name, sets ? value : null));
+                changes.add(read(from));
             }
         } catch (BufferUnderflowException e) {
             throw new FsException(Errno.EINVAL, "a list of changes is cut off", e);

@@ -51,6 +51,8 @@ public enum BulkOrder {
 
     /** Takes {@link RecordChange}s. The answer is an {@link Outcome} for each. */
     REPLACE_RECORDS(25),
+    /** Takes {@link NewRecord}s. The answer is an {@link Outcome} for each. */
+    RECORD_COPIES(26),
     /** The {@link FileFacts} of a user's files. It takes a {@link UserRequest}, as do the next five. */
     USER_FACTS(14),
     REQUEST_STAGE(15),
@@ -86,7 +88,7 @@ public enum BulkOrder {
         return switch (this) {
             case SET_TREE_ATTRIBUTES -> true;
             case WRITE, REMOVE -> true;
-            case RECORD_FILES, REPLACE_RECORDS, CHANGE_ATTRIBUTES, RELEASE_FILES, STAGE_FILES -> true;
+            case RECORD_FILES, REPLACE_RECORDS, RECORD_COPIES, CHANGE_ATTRIBUTES, RELEASE_FILES, STAGE_FILES -> true;
             case REQUEST_STAGE, REQUEST_RELEASE, CANCEL, PIN, UNPIN -> true;
             default -> false;
         };
@@ -170,6 +172,7 @@ public enum BulkOrder {
             case FILE_FACTS -> new NumberedInodes(vfs, who).facts(in, out);
             case CHANGE_ATTRIBUTES -> new NumberedInodes(vfs, who).change(in, out);
             case REPLACE_RECORDS -> new NumberedInodes(vfs, who).replace(in, out);
+            case RECORD_COPIES -> new NumberedInodes(vfs, who).record(in, out);
             case REFRESH_INDEXES -> new NumberedInodes(vfs, who).refreshIndexes();
             case SURVEY, READ, REMOVE -> walk(who, names, vfs, dir, in, in, out);
             case GET_TREE_ATTRIBUTES, SET_TREE_ATTRIBUTES ->

@@ -112,6 +112,32 @@ public final class NumberedInodes {
         return applyAll(RecordChange.decode(in), out, change -> with(change.ino(), _ -> change.apply(vfs, who)));
     }
 
+    /** Sets records with their marks, and returns the length of the answer: an {@link Outcome} for each. */
+    int record(MemorySegment in, MemorySegment out) throws FsException {
+        return applyAll(NewRecord.decode(in), out, this::record);
+    }
+
+    /** Sets a record and then its marks. Returns false if the file is not as the caller expects. */
+    public boolean record(NewRecord record) throws FsException {
+        return with(record.ino(), _ -> {
+            if (record.onlyIfBare()
+                            && !vfs.archiveQueries()
+                                    .attributes(record.ino(), FileFacts::isIncluded)
+                                    .isEmpty()
+                    || !record.change().apply(vfs, who)) {
+                return false;
+            }
+            try {
+                for (AttributeChange mark : record.marks()) {
+                    mark.apply(vfs, who);
+                }
+            } catch (FsException e) {
+                // The record counts without them. The agent's review sets missing marks, or reports why it cannot.
+            }
+            return true;
+        });
+    }
+
     @FunctionalInterface
     private interface Applier<C> {
         boolean apply(C change) throws FsException;

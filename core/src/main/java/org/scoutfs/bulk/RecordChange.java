@@ -41,15 +41,26 @@ public record RecordChange(
 
     public static byte[] encode(List<RecordChange> changes) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (RecordChange change : changes) {
-            WireText.writeNumber(out, change.ino);
-            WireText.writeNumber(out, change.version);
-            WireText.write(out, change.name);
-            out.write(change.former == null ? 0 : 1);
-            WireText.write(out, change.former == null ? "" : change.former);
-            WireText.write(out, change.value);
-        }
+        changes.forEach(change -> change.write(out));
         return out.toByteArray();
+    }
+
+    void write(ByteArrayOutputStream out) {
+        WireText.writeNumber(out, ino);
+        WireText.writeNumber(out, version);
+        WireText.write(out, name);
+        out.write(former == null ? 0 : 1);
+        WireText.write(out, former == null ? "" : former);
+        WireText.write(out, value);
+    }
+
+    static RecordChange read(ByteBuffer from) {
+        long ino = from.getLong();
+        long version = from.getLong();
+        String name = WireText.read(from);
+        boolean exists = from.get() != 0;
+        String former = WireText.read(from);
+        return new RecordChange(ino, version, name, exists ? former : null, WireText.read(from));
     }
 
     static List<RecordChange> decode(MemorySegment in) throws FsException {
@@ -57,12 +68,7 @@ public record RecordChange(
         List<RecordChange> changes = new ArrayList<>();
         try {
             while (from.hasRemaining()) {
-                long ino = from.getLong();
-                long version = from.getLong();
-                String name = WireText.read(from);
-                boolean exists = from.get() != 0;
-                String former = WireText.read(from);
-                changes.add(new RecordChange(ino, version, name, exists ? former : null, WireText.read(from)));
+                changes.add(read(from));
             }
         } catch (BufferUnderflowException e) {
             throw new FsException(Errno.EINVAL, "a list of records is cut off", e);

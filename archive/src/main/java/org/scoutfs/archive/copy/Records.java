@@ -2,6 +2,7 @@ package org.scoutfs.archive.copy;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
@@ -59,9 +61,12 @@ final class Records {
 
     private final Map<Long, Planned> planned = new ConcurrentHashMap<>();
 
-    /** The attributes and the rule that a file had when its copy was planned, and the time of that. */
+    /**
+     * The attributes and the rule that a file had when its copy was planned, and the time of that. A bare file had none
+     * of the {@link FileFacts#attributes}.
+     */
     private record Planned(
-            @Nullable String record, @Nullable String interim, Rule rule, long nanos) {}
+            @Nullable String record, @Nullable String interim, boolean bare, Rule rule, long nanos) {}
 
     Records(ArchiveContext context, ArchiveStore store, FileResults files, ExecutorService threads) {
         this.volume = context.volume();
@@ -80,6 +85,7 @@ final class Records {
                 new Planned(
                         file.facts().attribute(store.recordName()),
                         file.facts().attribute(ArchiveRecord.interimName(store)),
+                        file.facts().attributes().isEmpty(),
                         file.rule(),
                         clock.nanoTime()));
     }
@@ -104,7 +110,7 @@ final class Records {
         List<Future<Set<Long>>> batches = new ArrayList<>();
         for (int from = 0; from < copies.size(); from += BATCH_FILES) {
             List<Written> some = copies.subList(from, Math.min(copies.size(), from + BATCH_FILES));
-            batches.add(run(copies.size() > BATCH_FILES, () -> setTogether(some)));
+            batches.add(run(copies.size() > BATCH_FILES, () -> setBatch(some)));
         }
         Set<Long> recorded = new HashSet<>();
         for (Future<Set<Long>> batch : batches) {
@@ -142,14 +148,30 @@ final class Records {
     }
 
     /**
-     * Sets many records with one call, and returns the files that got theirs. It reads the given sums again, because a
-     * sum is often given just after the contents were written.
+     * Sets many records at once, and returns the files that got theirs. A sum is often given just after the contents
+     * were written. So the facts of a file are read again, unless it had no attributes and the mount finds that it
+     * still has none.
      */
-    private Set<Long> setTogether(List<Written> copies) throws FsException {
-        Map<Long, SumCheck> sums =
-                SumCheck.of(volume, copies.stream().map(Written::ino).toList());
-        List<RecordChange> changes = new ArrayList<>();
-        List<AttributeChange> marks = new ArrayList<>();
+    private Set<Long> setBatch(List<Written> copies) throws FsException {
+        Map<Long, SumCheck> bare = new HashMap<>();
+        for (Written copy : volume.indexes() == null ? List.<Written>of() : copies) {
+            Planned before = planned.get(copy.ino());
+            if (before != null && before.bare) {
+                bare.put(copy.ino(), SumCheck.of(copy.state().toFacts(copy.ino(), Map.of())));
+            }
+        }
+        Set<Long> recorded = new HashSet<>(setTogether(copies, bare, true));
+        List<Long> others = copies.stream()
+                .map(Written::ino)
+                .filter(ino -> !recorded.contains(ino))
+                .toList();
+        recorded.addAll(setTogether(copies, SumCheck.of(volume, others), false));
+        return recorded;
+    }
+
+    private Set<Long> setTogether(List<Written> copies, Map<Long, SumCheck> sums, boolean onlyIfBare)
+            throws FsException {
+        List<NewRecord> records = new ArrayList<>();
         for (Written copy : copies) {
             SumCheck sum = sums.get(copy.ino());
             Planned before = planned.get(copy.ino());
@@ -160,17 +182,10 @@ final class Records {
             if (sum.accepts(record) && !sum.contradictsOtherStores(record)) {
                 RecordChange change =
                         record.replacing(before.record, store, copy.state().version());
-                changes.add(change);
-                marks.addAll(marks(sum.facts(), before.rule, change));
+                records.add(new NewRecord(change, onlyIfBare, marks(sum.facts(), before.rule, change)));
             }
         }
-        Set<Long> recorded = changes.isEmpty() ? Set.of() : volume.replaceRecords(changes);
-        marks.removeIf(mark -> !recorded.contains(mark.ino()));
-        if (!marks.isEmpty()) {
-            // The review sets a mark that fails here, or reports why it cannot.
-            Objects.requireNonNull(volume.indexes()).change(marks, (_, _) -> {});
-        }
-        return recorded;
+        return records.isEmpty() ? Set.of() : volume.recordCopies(records);
     }
 
     private List<AttributeChange> marks(@Nullable FileFacts file, Rule rule, RecordChange record) {

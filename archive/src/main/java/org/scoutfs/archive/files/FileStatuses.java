@@ -20,11 +20,8 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.bulk.FileStat;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.OfflineVersion;
-import org.scoutfs.format.Timespec;
-import org.scoutfs.fs.Modes;
 
 /** Reads the {@link FileStatus} of many files at once, on a volume of any format version. Thread-safe. */
 public final class FileStatuses {
@@ -125,19 +122,6 @@ public final class FileStatuses {
                 attributes.put(name, value);
             }
         }
-        FileStat stat = new FileStat(
-                state.regular() ? Modes.S_IFREG : 0,
-                0,
-                0,
-                0,
-                Timespec.ZERO,
-                state.mtime(),
-                1,
-                state.size(),
-                ino,
-                state.online(),
-                state.offline(),
-                0);
-        return new FileFacts(stat, state.version(), 0, state.ctime(), attributes, List.of());
+        return state.toFacts(ino, attributes);
     }
 }

@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.NumberedFiles;
+import org.scoutfs.bulk.NumberedInodes;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.Recalls;
 import org.scoutfs.bulk.RecordChange;
@@ -227,6 +229,22 @@ public final class EmbeddedVolume implements Volume {
             try (VolumeFile file = open(change.ino(), Access.READ)) {
                 if (file.replaceRecord(change)) {
                     done.add(change.ino());
+                }
+            } catch (FsException e) {
+                // The caller tries this file by itself, and gets the error then.
+            }
+        }
+        return done;
+    }
+
+    @Override
+    public Set<Long> recordCopies(List<NewRecord> records) throws FsException {
+        NumberedInodes inodes = new NumberedInodes(vfs, CALLER);
+        Set<Long> done = new HashSet<>();
+        for (NewRecord record : records) {
+            try {
+                if (inodes.record(record)) {
+                    done.add(record.ino());
                 }
             } catch (FsException e) {
                 // The caller tries this file by itself, and gets the error then.

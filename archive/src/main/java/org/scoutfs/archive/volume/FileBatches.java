@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.Recalls;
 import org.scoutfs.bulk.RecordChange;
@@ -82,10 +83,18 @@ final class FileBatches {
 
     /** Replaces records, and returns the {@link Outcome} of each; none if the call is unsupported or fails. */
     List<Integer> replace(List<RecordChange> changes) {
+        return outcomes(BulkOrder.REPLACE_RECORDS, RecordChange.encode(changes), changes.size());
+    }
+
+    /** Sets records with their marks, and answers like {@link #replace}. */
+    List<Integer> recordCopies(List<NewRecord> records) {
+        return outcomes(BulkOrder.RECORD_COPIES, NewRecord.encode(records), records.size());
+    }
+
+    private List<Integer> outcomes(BulkOrder order, byte[] request, int files) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment outcomes = arena.allocate((long) changes.size() * Outcome.BYTES);
-            MemorySegment request = arena.allocateFrom(ValueLayout.JAVA_BYTE, RecordChange.encode(changes));
-            int bytes = changes.isEmpty() ? 0 : send(BulkOrder.REPLACE_RECORDS, request, outcomes);
+            MemorySegment outcomes = arena.allocate((long) files * Outcome.BYTES);
+            int bytes = files == 0 ? 0 : send(order, arena.allocateFrom(ValueLayout.JAVA_BYTE, request), outcomes);
             return IntStream.range(0, bytes / Outcome.BYTES)
                     .mapToObj(i -> Le.i32(outcomes, (long) i * Outcome.BYTES))
                     .toList();

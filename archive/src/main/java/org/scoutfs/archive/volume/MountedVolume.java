@@ -7,12 +7,14 @@ import java.lang.foreign.ValueLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ProcessIdentity;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
@@ -246,10 +248,21 @@ public final class MountedVolume implements Volume {
 
     @Override
     public Set<Long> replaceRecords(List<RecordChange> changes) {
-        List<Integer> outcomes = batches.replace(changes);
+        return done(batches.replace(changes), i -> changes.get(i).ino());
+    }
+
+    @Override
+    public Set<Long> recordCopies(List<NewRecord> records) throws FsException {
+        List<Integer> outcomes = batches.recordCopies(records);
+        return outcomes.isEmpty()
+                ? Volume.super.recordCopies(records)
+                : done(outcomes, i -> records.get(i).ino());
+    }
+
+    private static Set<Long> done(List<Integer> outcomes, IntFunction<Long> inos) {
         return IntStream.range(0, outcomes.size())
                 .filter(i -> outcomes.get(i) == Outcome.DONE)
-                .mapToObj(i -> changes.get(i).ino())
+                .mapToObj(inos)
                 .collect(Collectors.toSet());
     }
 

@@ -6,11 +6,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ProcessIdentity;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.bulk.StagedFile;
@@ -124,6 +127,28 @@ public interface Volume extends AutoCloseable {
      */
     default Set<Long> replaceRecords(List<RecordChange> changes) throws FsException {
         return Set.of();
+    }
+
+    /**
+     * Sets the records of many new copies like {@link #replaceRecords}, and their marks. A mark that fails is left to
+     * the review. Mounts of earlier releases need two calls, and leave out the records that are
+     * {@linkplain NewRecord#onlyIfBare only for bare files}.
+     *
+     * @return the files whose record was set
+     */
+    default Set<Long> recordCopies(List<NewRecord> records) throws FsException {
+        Set<Long> done = replaceRecords(records.stream()
+                .filter(record -> !record.onlyIfBare())
+                .map(NewRecord::change)
+                .toList());
+        List<AttributeChange> marks = records.stream()
+                .filter(record -> done.contains(record.ino()))
+                .flatMap(record -> record.marks().stream())
+                .toList();
+        if (!marks.isEmpty()) {
+            Objects.requireNonNull(indexes()).change(marks, (_, _) -> {});
+        }
+        return done;
     }
 
     /**

@@ -2,6 +2,7 @@ package org.scoutfs.archive.volume;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileFacts;
@@ -10,6 +11,7 @@ import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.fs.Modes;
 
 /** An open inode of a volume. Not thread-safe. */
 public interface VolumeFile extends AutoCloseable {
@@ -39,6 +41,13 @@ public interface VolumeFile extends AutoCloseable {
                     stat.offlineBlocks(),
                     stat.mtime(),
                     file.ctime());
+        }
+
+        /** Returns the facts of a file in this state. They lack its owner, permissions and names. */
+        public FileFacts toFacts(long ino, Map<String, String> attributes) {
+            FileStat stat = new FileStat(
+                    regular ? Modes.S_IFREG : 0, 0, 0, 0, Timespec.ZERO, mtime, 1, size, ino, online, offline, 0);
+            return new FileFacts(stat, version, 0, ctime, attributes, List.of());
         }
     }
 

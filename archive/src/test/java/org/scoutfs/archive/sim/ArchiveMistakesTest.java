@@ -177,7 +177,7 @@ class ArchiveMistakesTest {
         Mistake mistake = new Mistake(
                 "records are set without a comparison",
                 "archive/copy/Records.setTogether",
-                "replaceRecords",
+                "recordCopies",
                 Edit.REPLACED,
                 "archive/sim/FormerDefects");
         SeedRange.requireFinding(mistake, dir, "has got a record of", 12, Set.of(Feature.MOVERS, Feature.FREEZES));

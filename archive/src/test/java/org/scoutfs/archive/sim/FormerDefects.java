@@ -7,6 +7,7 @@ import org.scoutfs.archive.inventory.NeedReader;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
 
@@ -15,15 +16,17 @@ public final class FormerDefects {
     private FormerDefects() {}
 
     /** Sets records whatever records the files have got meanwhile. */
-    public static Set<Long> replaceRecords(Volume volume, List<RecordChange> changes) throws FsException {
-        List<RecordChange> blind = new ArrayList<>();
-        for (RecordChange change : changes) {
+    public static Set<Long> recordCopies(Volume volume, List<NewRecord> records) throws FsException {
+        List<NewRecord> blind = new ArrayList<>();
+        for (NewRecord record : records) {
+            RecordChange change = record.change();
             for (FileFacts file : volume.indexes().facts(List.of(change.ino()), false, (_, _) -> {})) {
-                blind.add(new RecordChange(
-                        change.ino(), change.version(), change.name(), file.attribute(change.name()), change.value()));
+                RecordChange unchecked = new RecordChange(
+                        change.ino(), change.version(), change.name(), file.attribute(change.name()), change.value());
+                blind.add(new NewRecord(unchecked, false, record.marks()));
             }
         }
-        return volume.replaceRecords(blind);
+        return volume.recordCopies(blind);
     }
 
     /** Reads no inherited state, so that only the lists say what is needed. */

@@ -23,6 +23,7 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
@@ -44,6 +45,7 @@ final class WatchedVolume {
             "refuseWaiting",
             "stageSmall",
             "replaceRecords",
+            "recordCopies",
             "releaseFiles",
             "setRootMark");
 
@@ -91,6 +93,9 @@ final class WatchedVolume {
                         }
                         if (object instanceof Volume volume && name.equals("replaceRecords")) {
                             return replaceRecords(volume, (List<?>) arguments[0]);
+                        }
+                        if (object instanceof Volume volume && name.equals("recordCopies")) {
+                            return recordCopies(volume, (List<?>) arguments[0]);
                         }
                         world.require(
                                 !name.equals("setRecord") || ino == Volume.ROOT,
@@ -155,6 +160,21 @@ final class WatchedVolume {
             checkRecord(change.name(), change.value());
             if (done.addAll(volume.replaceRecords(List.of(change)))) {
                 noteRecord(change.name(), change.value());
+                world.count(Event.RECORDED_IN_BATCH);
+            }
+        }
+        return done;
+    }
+
+    private Set<Long> recordCopies(Volume volume, List<?> records) throws Exception {
+        Set<Long> done = new HashSet<>();
+        for (NewRecord record : records.stream().map(NewRecord.class::cast).toList()) {
+            checkRecord(record.change().name(), record.change().value());
+            for (AttributeChange mark : record.marks()) {
+                check(mark);
+            }
+            if (done.addAll(volume.recordCopies(List.of(record)))) {
+                noteRecord(record.change().name(), record.change().value());
                 world.count(Event.RECORDED_IN_BATCH);
             }
         }

@@ -28,7 +28,8 @@ final class BulkIoctls {
     private static boolean commits(BulkOrder order) {
         return order == BulkOrder.CHANGE_ATTRIBUTES
                 || order == BulkOrder.RECORD_FILES
-                || order == BulkOrder.REPLACE_RECORDS;
+                || order == BulkOrder.REPLACE_RECORDS
+                || order == BulkOrder.RECORD_COPIES;
     }
 
     /**

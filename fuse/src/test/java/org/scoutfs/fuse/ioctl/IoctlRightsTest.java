@@ -104,6 +104,7 @@ class IoctlRightsTest {
             case READ_FILES,
                     RECORD_FILES,
                     REPLACE_RECORDS,
+                    RECORD_COPIES,
                     FILE_FACTS,
                     CHANGE_ATTRIBUTES,
                     REFRESH_INDEXES,

@@ -495,6 +495,9 @@ public final class Releaser {
                 file.facts()
                         .marks(IndexMark.Kind.ONLINE)
                         .forEach(mark -> marks.add(AttributeChange.remove(file.ino(), mark)));
+                file.facts()
+                        .marks(IndexMark.Kind.RELEASE)
+                        .forEach(mark -> marks.add(AttributeChange.remove(file.ino(), mark)));
                 marks.addAll(RecallMark.removal(file.facts()));
                 // Update the file's share of the total of offline bytes now. Otherwise the review of marks would change
                 // the file again, and so cause another catalog update.

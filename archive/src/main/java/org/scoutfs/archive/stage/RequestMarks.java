@@ -2,6 +2,7 @@ package org.scoutfs.archive.stage;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,31 +28,32 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
      * @return the files whose requests remain
      */
     public Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
-        return end(inos, failures, unreadable -> indexes.facts(List.copyOf(inos), false, unreadable));
+        return end(inos, failures, (unreadable, _) -> indexes.facts(List.copyOf(inos), false, unreadable));
     }
 
-    /** Also sets the marks of online files, so that each changes once, and the catalog reads it once. */
+    /** Also sets the marks of online files, in the same call to the mount. A file counts as remaining if that fails. */
     Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, Staging staging) throws FsException {
-        return end(inos, failures, unreadable -> {
+        return end(inos, failures, (unreadable, marks) -> {
             List<RuledFile> files = Objects.requireNonNull(staging.files().book())
                     .find(List.copyOf(inos), unreadable)
                     .inodes();
             long now = staging.context().nowSeconds();
-            List<AttributeChange> marks = new ArrayList<>();
             for (RuledFile file : files) {
                 if (file.facts().stat().isRegular() && !OfflineFile.isOffline(file.facts())) {
-                    marks.addAll(FileReview.afterStage(file, staging.stores().all(), now));
+                    marks.put(
+                            file.ino(),
+                            FileReview.afterStage(file, staging.stores().all(), now));
                 }
             }
-            // The review sets a mark that fails here, or reports why it cannot.
-            indexes.change(marks, (_, _) -> {});
             return files.stream().map(RuledFile::facts).toList();
         });
     }
 
     @FunctionalInterface
     private interface FactsReader {
-        List<FileFacts> read(VolumeIndexes.Failed unreadable) throws FsException;
+        /** @param marks receives the changes to make along with the end of each file's request */
+        List<FileFacts> read(VolumeIndexes.Failed unreadable, Map<Long, List<AttributeChange>> marks)
+                throws FsException;
     }
 
     private Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, FactsReader facts)
@@ -63,8 +65,10 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
         // Sync first: a crash of the mount's daemon can leave staged contents offline again, without an error.
         volume.sync();
         List<AttributeChange> failed = new ArrayList<>();
-        List<AttributeChange> removals = new ArrayList<>();
-        for (FileFacts file : facts.read((ino, _) -> stay.add(ino))) {
+        List<AttributeChange> changes = new ArrayList<>();
+        Map<Long, List<AttributeChange>> otherMarks = new HashMap<>();
+        for (FileFacts file : facts.read((ino, _) -> stay.add(ino), otherMarks)) {
+            changes.addAll(otherMarks.getOrDefault(file.ino(), List.of()));
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = failures.get(file.ino());
             long awaited = LoadRequests.awaitedByte(file.attribute(LoadRequests.AWAITED_BYTE));
@@ -80,14 +84,14 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
                     stay.add(file.ino());
                 }
             }
-            marks.forEach(mark -> removals.add(AttributeChange.remove(file.ino(), mark)));
+            marks.forEach(mark -> changes.add(AttributeChange.remove(file.ino(), mark)));
             if (awaited >= 0) {
-                removals.add(AttributeChange.remove(file.ino(), LoadRequests.AWAITED_BYTE));
+                changes.add(AttributeChange.remove(file.ino(), LoadRequests.AWAITED_BYTE));
             }
         }
         indexes.change(failed, (ino, _) -> stay.add(ino));
-        removals.removeIf(removal -> stay.contains(removal.ino()));
-        indexes.change(removals, (ino, _) -> stay.add(ino));
+        changes.removeIf(change -> stay.contains(change.ino()));
+        indexes.change(changes, (ino, _) -> stay.add(ino));
         return stay;
     }
 

@@ -48,6 +48,9 @@ final class MountedIndexes implements VolumeIndexes {
     private static final int LIST_BYTES = 64 << 10;
     private static final int BATCH = 1024;
 
+    /** Each call with changes costs a commit. This is enough for three changes to each file of a batch. */
+    private static final int MAX_CHANGES = 3 * BATCH;
+
     private final MountedVolume volume;
     private final IoctlFile root;
     private final FileBatches batches;
@@ -192,8 +195,8 @@ final class MountedIndexes implements VolumeIndexes {
 
     @Override
     public void change(List<AttributeChange> changes, Failed failed) throws FsException {
-        for (int from = 0; from < changes.size(); from += BATCH) {
-            List<AttributeChange> some = changes.subList(from, Math.min(changes.size(), from + BATCH));
+        for (int from = 0; from < changes.size(); from += MAX_CHANGES) {
+            List<AttributeChange> some = changes.subList(from, Math.min(changes.size(), from + MAX_CHANGES));
             if (!changeTogether(some, failed)) {
                 for (AttributeChange change : some) {
                     attempt(change.ino(), failed, () -> change(change));

@@ -3,7 +3,6 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -63,14 +62,22 @@ public final class PackWriter implements AutoCloseable {
      */
     public static Encoded encode(FileVersion file, MemorySegment contents) {
         int size = (int) contents.byteSize();
-        byte[] bytes = new byte[size + Digests.BYTES + ObjectFooter.BYTES];
+        byte[] table = table(file.ino(), file.version(), contents);
+        byte[] bytes = new byte[size + table.length];
         MemorySegment.copy(contents, 0, MemorySegment.ofArray(bytes), 0, size);
-        System.arraycopy(Digests.of(contents), 0, bytes, size, Digests.BYTES);
-        byte[] footer = new ObjectFooter(ObjectFooter.Form.FULL, size, file.ino(), file.version()).bytes();
-        System.arraycopy(footer, 0, bytes, size + Digests.BYTES, footer.length);
-        MessageDigest table = Digests.sha256();
-        table.update(bytes, size, bytes.length - size);
-        return new Encoded(new ObjectName(file.ino(), file.version(), Digests.hex(table.digest())), bytes);
+        System.arraycopy(table, 0, bytes, size, table.length);
+        return new Encoded(
+                new ObjectName(
+                        file.ino(), file.version(), Digests.hex(Digests.sha256().digest(table))),
+                bytes);
+    }
+
+    /** Returns what follows the contents in the object of a small file: their digest and the footer. */
+    static byte[] table(long ino, long version, MemorySegment contents) {
+        return ByteBuffer.allocate(Digests.BYTES + ObjectFooter.BYTES)
+                .put(Digests.of(contents))
+                .put(new ObjectFooter(ObjectFooter.Form.FULL, contents.byteSize(), ino, version).bytes())
+                .array();
     }
 
     /**

@@ -7,12 +7,14 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.archive.store.ObjectFooter.Form;
+import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**
@@ -313,6 +315,9 @@ final class PackedLayout implements Layout {
         private long endAt = Long.MAX_VALUE;
         private int replacements;
 
+        /** The memory of {@link #end}, once nothing writes into it any more. */
+        private final AtomicReference<byte[]> borrowed = new AtomicReference<>(new byte[0]);
+
         Contents(CopyLocation location) throws DamagedObjectException {
             this.name = location.name();
             this.part = part(location);
@@ -341,9 +346,11 @@ final class PackedLayout implements Layout {
             }
             if (endAt == Long.MAX_VALUE && after > part.bytes() - END_BYTES) {
                 long bytes = part.bytes() <= ArchiveStore.PART_BYTES + END_BYTES ? part.bytes() : END_BYTES;
-                ByteBuffer read = ByteBuffer.allocate((int) bytes);
+                byte[] buffer = MemoryBudget.OF_PROCESS.borrow((int) bytes);
+                ByteBuffer read = ByteBuffer.wrap(buffer).slice(0, (int) bytes);
                 fetch(read, part.bytes() - bytes);
                 keepEnd(read.flip());
+                borrowed.set(buffer);
             }
             if (position >= endAt) {
                 to.put(end.slice((int) (position - endAt), to.remaining()));
@@ -383,7 +390,9 @@ final class PackedLayout implements Layout {
 
         @Override
         public void close() {
-            // Nothing stays open between two reads.
+            // Parts that are still being fetched ahead may read other bytes now, but their results are dropped.
+            endAt = Long.MAX_VALUE;
+            MemoryBudget.OF_PROCESS.giveBack(borrowed.getAndSet(new byte[0]));
         }
     }
 }

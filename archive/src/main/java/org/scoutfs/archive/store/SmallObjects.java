@@ -2,10 +2,10 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,6 +16,7 @@ import java.util.Objects;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.transfer.MemoryBudget;
 
 /**
  * A group of objects that are neighbours in a pack, and are read with one request. This class handles only the simple
@@ -123,15 +124,13 @@ public record SmallObjects(List<CopyLocation> locations) {
         List<MovedObjects.Located> _ = store.moved().follow(locations, together -> {
             Map<CopyLocation, CopyLocation> named = new HashMap<>();
             together.forEach(one -> named.put(one.now(), one.named()));
-            Map<CopyLocation, MemorySegment> read;
+            Map<CopyLocation, byte[]> read;
             try {
-                read = readSound(store.storage(), named.keySet());
+                read = readSound(store.storage(), named.keySet(), false);
             } catch (NoSuchFileException e) {
                 return false;
             }
-            read.forEach((now, copy) -> sound.add(new Contents(
-                    Objects.requireNonNull(named.get(now)),
-                    copy.asSlice(0, copy.byteSize() - TABLE_BYTES).toArray(ValueLayout.JAVA_BYTE))));
+            read.forEach((now, copy) -> sound.add(new Contents(Objects.requireNonNull(named.get(now)), copy)));
             return true;
         });
         if (sound.size() < locations.size()) {
@@ -147,50 +146,57 @@ public record SmallObjects(List<CopyLocation> locations) {
      */
     public static List<PackWriter.Encoded> readExactly(ObjectStorage storage, List<CopyLocation> locations)
             throws IOException {
-        Map<CopyLocation, MemorySegment> sound = new HashMap<>();
+        Map<CopyLocation, byte[]> sound = new HashMap<>();
         try {
-            sound.putAll(readSound(storage, locations));
+            sound.putAll(readSound(storage, locations, true));
         } catch (DamagedObjectException e) {
             // An encrypted pack also fails for damage between the wanted objects.
             for (CopyLocation location : locations) {
-                sound.putAll(readSound(storage, List.of(location)));
+                sound.putAll(readSound(storage, List.of(location), true));
             }
         }
         List<PackWriter.Encoded> all = new ArrayList<>();
         for (CopyLocation location : locations) {
-            MemorySegment copy = sound.get(location);
+            byte[] copy = sound.get(location);
             if (copy == null) {
                 throw new DamagedObjectException(
                         "object " + storage.location() + "/" + location.in() + " is not what was archived");
             }
-            all.add(new PackWriter.Encoded(location.name(), copy.toArray(ValueLayout.JAVA_BYTE)));
+            all.add(new PackWriter.Encoded(location.name(), copy));
         }
         return all;
     }
 
-    private static Map<CopyLocation, MemorySegment> readSound(ObjectStorage storage, Collection<CopyLocation> locations)
-            throws IOException {
-        Map<CopyLocation, MemorySegment> sound = new LinkedHashMap<>();
+    /** Returns the contents of the objects that match their names, with or without the table that follows each. */
+    private static Map<CopyLocation, byte[]> readSound(
+            ObjectStorage storage, Collection<CopyLocation> locations, boolean withTables) throws IOException {
+        Map<CopyLocation, byte[]> sound = new LinkedHashMap<>();
         for (SmallObjects group : group(locations)) {
             long start = part(group.locations.getFirst()).offset();
-            byte[] all = new byte[(int) (end(group.locations.getLast()) - start)];
-            storage.read(group.locations.getFirst().object(), start, ByteBuffer.wrap(all));
+            byte[] all = MemoryBudget.OF_PROCESS.borrow((int) group.bytes());
+            storage.read(
+                    group.locations.getFirst().object(),
+                    start,
+                    ByteBuffer.wrap(all).slice(0, (int) group.bytes()));
             for (CopyLocation location : group.locations) {
-                MemorySegment object = MemorySegment.ofArray(all)
-                        .asSlice(part(location).offset() - start, part(location).bytes());
-                if (isSound(location.name(), object)) {
-                    sound.put(location, object);
+                int from = (int) (part(location).offset() - start);
+                int to = (int) (end(location) - start);
+                if (isSound(location.name(), MemorySegment.ofArray(all).asSlice(from, to - from))) {
+                    sound.put(location, Arrays.copyOfRange(all, from, withTables ? to : to - TABLE_BYTES));
                 }
             }
+            MemoryBudget.OF_PROCESS.giveBack(all);
         }
         return sound;
     }
 
     /** Whether these stored bytes are the object with this name. */
     private static boolean isSound(ObjectName name, MemorySegment stored) {
-        PackWriter.Encoded expected = PackWriter.encode(name, stored.asSlice(0, stored.byteSize() - TABLE_BYTES));
-        return expected.name().equals(name)
-                && MemorySegment.ofArray(expected.bytes()).mismatch(stored) < 0;
+        long size = stored.byteSize() - TABLE_BYTES;
+        MemorySegment table =
+                MemorySegment.ofArray(PackWriter.table(name.ino(), name.version(), stored.asSlice(0, size)));
+        return table.mismatch(stored.asSlice(size)) < 0
+                && Digests.hex(Digests.of(table)).equals(name.digest());
     }
 
     /** Reads a small object by itself, as a recall would, and returns it ready for a new pack. */

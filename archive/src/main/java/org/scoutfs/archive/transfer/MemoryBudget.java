@@ -12,8 +12,11 @@ public final class MemoryBudget {
     public static final MemoryBudget OF_PROCESS =
             new MemoryBudget(Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4));
 
-    /** Buffers whose sizes are multiples of this are kept for reuse. They hold the parts of large files. */
-    private static final int KEPT_STEP_BYTES = 1 << 20;
+    /** Buffers whose sizes are multiples of this are kept for reuse. */
+    private static final int KEPT_STEP_BYTES = 256 << 10;
+
+    /** Up to this size, a borrowed buffer may be twice as large as needed, so that few buffers serve all sizes. */
+    private static final int MAX_OVERSIZED_BYTES = 8 << 20;
 
     private final long totalBytes;
 
@@ -54,17 +57,46 @@ public final class MemoryBudget {
 
     /** Returns a buffer for memory that the caller has reserved. The buffer may have old contents. */
     byte[] buffer(int bytes) {
-        byte[] used = takeSpare(bytes);
+        byte[] used = takeSpare(bytes, bytes);
         return used == null ? new byte[bytes] : used;
     }
 
-    private synchronized byte @Nullable [] takeSpare(int bytes) {
+    /**
+     * Returns a buffer of at least this size, without reserving it. It may have old contents. Each garbage collection
+     * would copy a new one while its transfer runs: reuse saves a tenth of the agent's time for files of 2 MiB
+     * ({@code bench/run transfers far-many}).
+     */
+    public byte[] borrow(int bytes) {
+        if (bytes <= KEPT_STEP_BYTES) {
+            return new byte[bytes];
+        }
+        int rounded = Math.ceilDiv(bytes, KEPT_STEP_BYTES) * KEPT_STEP_BYTES;
+        byte[] used = takeSpare(rounded, Math.max(rounded, Math.min(2L * rounded, MAX_OVERSIZED_BYTES)));
+        return used == null ? new byte[rounded] : used;
+    }
+
+    /** Takes a buffer for reuse. No thread may use it afterwards. */
+    public void giveBack(byte[] buffer) {
+        free(0, buffer);
+    }
+
+    private synchronized byte @Nullable [] takeSpare(int bytes, long maxBytes) {
         for (Iterator<byte[]> each = spare.descendingIterator(); each.hasNext(); ) {
             byte[] buffer = each.next();
-            if (buffer.length == bytes) {
+            if (buffer.length >= bytes && buffer.length <= maxBytes) {
                 each.remove();
-                spareBytes -= bytes;
+                spareBytes -= buffer.length;
                 return buffer;
+            }
+        }
+        // The new buffer replaces old ones of other sizes, so that one kind of work keeps no memory during the next.
+        long left = 2L * bytes;
+        for (Iterator<byte[]> each = spare.iterator(); each.hasNext(); ) {
+            int length = each.next().length;
+            if (length <= left) {
+                each.remove();
+                spareBytes -= length;
+                left -= length;
             }
         }
         trim();

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.transfer.Transfer;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -72,13 +72,21 @@ final class S3Upload implements ObjectStorage.Upload {
                 guarded(this::sendPart);
             }
             if (filled == part.length) {
-                long wanted = Math.clamp(expectedBytes, 2L * filled, (long) GROWTH * filled);
-                part = Arrays.copyOf(part, (int) Math.min(wanted, partBytes));
+                long wanted =
+                        Math.clamp(expectedBytes, 2L * filled, GROWTH * (long) Math.max(filled, bytes.remaining()));
+                byte[] larger = MemoryBudget.OF_PROCESS.borrow((int) Math.min(wanted, partBytes));
+                System.arraycopy(part, 0, larger, 0, filled);
+                replacePart(larger);
             }
-            int count = Math.min(bytes.remaining(), part.length - filled);
+            int count = Math.min(bytes.remaining(), Math.min(part.length, partBytes) - filled);
             bytes.get(part, filled, count);
             filled += count;
         }
+    }
+
+    private void replacePart(byte[] next) {
+        MemoryBudget.OF_PROCESS.giveBack(part);
+        part = next;
     }
 
     @FunctionalInterface
@@ -159,6 +167,7 @@ final class S3Upload implements ObjectStorage.Upload {
             });
         }
         finished = true;
+        replacePart(new byte[0]);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package org.scoutfs.catalog;
 
-import java.io.ByteArrayOutputStream;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.CorruptionException;
 import org.scoutfs.format.InodeItem;
@@ -36,6 +36,7 @@ public record CatalogInode(
     private static final int TARGET = 3;
     private static final int RUNS = 4;
     private static final int HEADER = 5;
+    private static final int RUN_BYTES = 2 * Long.BYTES;
 
     /** An extended attribute as the volume stores it. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -51,37 +52,29 @@ public record CatalogInode(
 
     /** @param formatVersion of the volume */
     public byte[] encode(long formatVersion) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        byte[] inode = new byte[InodeItem.sizeFor(formatVersion)];
-        item.write(MemorySegment.ofArray(inode), 0, inode.length);
-        put(out, ITEM, inode);
+        int itemBytes = InodeItem.sizeFor(formatVersion);
+        int bytes = HEADER
+                + itemBytes
+                + (target == null ? 0 : HEADER + target.length)
+                + (runs == null ? 0 : HEADER + runs.size() * RUN_BYTES);
         for (Xattr xattr : xattrs) {
-            byte[] field = new byte[1 + xattr.name.length + xattr.value.length];
-            field[0] = (byte) xattr.name.length;
-            System.arraycopy(xattr.name, 0, field, 1, xattr.name.length);
-            System.arraycopy(xattr.value, 0, field, 1 + xattr.name.length, xattr.value.length);
-            put(out, XATTR, field);
+            bytes = Math.addExact(bytes, HEADER + 1 + xattr.name.length + xattr.value.length);
+        }
+        ByteBuffer out = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        out.put((byte) ITEM).putInt(itemBytes).position(HEADER + itemBytes);
+        item.write(MemorySegment.ofArray(out.array()), HEADER, itemBytes);
+        for (Xattr xattr : xattrs) {
+            out.put((byte) XATTR).putInt(1 + xattr.name.length + xattr.value.length);
+            out.put((byte) xattr.name.length).put(xattr.name).put(xattr.value);
         }
         if (target != null) {
-            put(out, TARGET, target);
+            out.put((byte) TARGET).putInt(target.length).put(target);
         }
         if (runs != null) {
-            long[] numbers = runs.stream()
-                    .flatMapToLong(run -> LongStream.of(run.first, run.count))
-                    .toArray();
-            byte[] field = new byte[numbers.length * Long.BYTES];
-            Le.putLongs(MemorySegment.ofArray(field), 0, numbers);
-            put(out, RUNS, field);
+            out.put((byte) RUNS).putInt(runs.size() * RUN_BYTES);
+            runs.forEach(run -> out.putLong(run.first).putLong(run.count));
         }
-        return out.toByteArray();
-    }
-
-    private static void put(ByteArrayOutputStream out, int type, byte[] bytes) {
-        byte[] header = new byte[HEADER];
-        header[0] = (byte) type;
-        Le.put32(MemorySegment.ofArray(header), 1, bytes.length);
-        out.writeBytes(header);
-        out.writeBytes(bytes);
+        return out.array();
     }
 
     /** @throws CorruptionException if these are not the bytes of an inode */
@@ -95,8 +88,7 @@ public record CatalogInode(
             for (long at = 0; at < bytes.length; ) {
                 int type = Le.u8(all, at);
                 int length = Math.toIntExact(Le.u32(all, at + 1));
-                byte[] field = Le.bytes(all, at + HEADER, length);
-                MemorySegment segment = MemorySegment.ofArray(field);
+                MemorySegment segment = all.asSlice(at + HEADER, length);
                 switch (type) {
                     case ITEM -> item = InodeItem.read(segment, 0, length);
                     case XATTR -> {
@@ -104,10 +96,10 @@ public record CatalogInode(
                         xattrs.add(
                                 new Xattr(Le.bytes(segment, 1, name), Le.bytes(segment, 1L + name, length - 1 - name)));
                     }
-                    case TARGET -> target = field;
+                    case TARGET -> target = Le.bytes(segment, 0, length);
                     case RUNS -> {
                         runs = new ArrayList<>();
-                        for (int i = 0; i < length; i += 2 * Long.BYTES) {
+                        for (int i = 0; i < length; i += RUN_BYTES) {
                             runs.add(new Run(Le.u64(segment, i), Le.u64(segment, i + Long.BYTES)));
                         }
                     }

@@ -16,8 +16,10 @@ final class RecordSorter implements AutoCloseable {
     /** An upper bound for the heap memory that a record takes in addition to its value. */
     private static final int OBJECT_BYTES = 96;
 
-    /** The deflate level for temporary files. It saves disk space at no cost in time. */
+    /** The deflate level for temporary files, once they hold more than {@link #UNCOMPRESSED_RUNS} times the memory. */
     private static final int EFFORT = 1;
+
+    private static final int UNCOMPRESSED_RUNS = 3;
 
     private static final int RUN_READ_BYTES = 1 << 20;
     private static final MergeRule RULE = new MergeRule(32);
@@ -86,10 +88,11 @@ final class RecordSorter implements AutoCloseable {
         return last;
     }
 
-    private static Run write(RecordCursor records) throws IOException {
+    private Run write(RecordCursor records) throws IOException {
         TemporaryFile file = new TemporaryFile();
         try {
-            SegmentWriter writer = new SegmentWriter(file::write, 0, EFFORT);
+            SegmentWriter writer =
+                    new SegmentWriter(file::write, 0, unpacked / UNCOMPRESSED_RUNS > memoryBytes ? EFFORT : 0);
             for (CatalogRecord record = records.get(); record != null; record = records.get()) {
                 writer.add(record);
                 records.next();

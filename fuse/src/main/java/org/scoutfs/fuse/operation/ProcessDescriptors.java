@@ -53,25 +53,33 @@ final class ProcessDescriptors implements CallerDescriptors {
     @Override
     public long ino(long descriptor) throws FsException {
         Shown shown = opened(descriptor);
+        MountTable.Entry _ = ownPlace(descriptor, shown);
+        return shown.ino;
+    }
+
+    /** Returns the place through which an inode of this mount is open. */
+    private MountTable.Entry ownPlace(long descriptor, Shown shown) throws FsException {
         if (shown.ino == NOT_SHOWN) {
             throw new FsException(
                     Errno.EOPNOTSUPP,
                     "/proc/" + tid + "/fdinfo/" + descriptor
                             + " does not tell the inode, which needs Linux 5.14 or newer");
         }
-        if (!isThis(place(shown.mountId))) {
+        MountTable.Entry place = place(shown.mountId);
+        if (place == null || !isThis(place)) {
             throw new FsException(Errno.EXDEV);
         }
-        return shown.ino;
+        return place;
     }
 
     @Override
     public void checkWritable(long descriptor, long ino) throws FsException {
-        if (ino(descriptor) != ino) {
+        Shown shown = opened(descriptor);
+        MountTable.Entry place = ownPlace(descriptor, shown);
+        if (shown.ino != ino) {
             throw new FsException(Errno.EBADF);
         }
-        Shown shown = read((int) descriptor);
-        if (shown.ino != ino || !isOnWritablePlace(shown)) {
+        if (place.has(MountFlag.READ_ONLY)) {
             throw new FsException(Errno.EROFS);
         }
     }

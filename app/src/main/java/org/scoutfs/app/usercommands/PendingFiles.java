@@ -24,6 +24,11 @@ final class PendingFiles implements UserFiles.Visitor {
     /** The number of pending files at which the command waits before it makes further requests. */
     private static final int MAX_FILES = 200_000;
 
+    /**
+     * The smallest poll. Each file that the last one found done adds four. Polls after long pauses have the full size.
+     */
+    private static final int MIN_POLLED = 64;
+
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -76,10 +81,11 @@ final class PendingFiles implements UserFiles.Visitor {
     private void awaitAtMost(int files) throws FsException {
         long progressNanos = clock.nanoTime();
         long checkNanos = progressNanos;
+        int batch = MIN_POLLED;
         while (paths.size() > files) {
             long startNanos = clock.nanoTime();
             int before = paths.size();
-            int polled = Math.min(before, UserFiles.BATCH);
+            int polled = Math.min(before, batch);
             for (int i = 0; i < polled; i++) {
                 polls.add(paths.remove());
             }
@@ -94,10 +100,13 @@ final class PendingFiles implements UserFiles.Visitor {
                 explain(paths.element());
                 checkNanos = clock.nanoTime();
             }
+            long idleNanos = (now - progressNanos) / 8;
+            batch = Math.clamp(
+                    MIN_POLLED * (1 + idleNanos / MIN_PAUSE_NANOS) + 4L * ended, MIN_POLLED, UserFiles.BATCH);
             if (ended <= polled / 2) {
                 // The pause leaves most of the mount's time to the agent, and lengthens a long wait by at most an
                 // eighth.
-                pause(Math.max(4 * (now - startNanos), (now - progressNanos) / 8));
+                pause(Math.max(4 * (now - startNanos), idleNanos));
             }
         }
     }

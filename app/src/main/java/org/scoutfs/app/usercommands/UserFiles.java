@@ -134,8 +134,8 @@ final class UserFiles {
             UserRequest request = UserRequest.list(
                     argument,
                     paths.stream()
-                            .map(path ->
-                                    DOT.matcher(path.substring(shared.length())).replaceAll(""))
+                            .map(path -> path.substring(shared.length()))
+                            .map(path -> path.contains("./") ? DOT.matcher(path).replaceAll("") : path)
                             .toList());
             for (int done = 0; !request.isEmpty(); ) {
                 UserAnswer answer;

@@ -60,7 +60,9 @@ class Watch:
         while sampled - busy_at < idle_seconds:
             time.sleep(SAMPLE_SECONDS)
             now, new_ticks, new_moved = time.monotonic(), processor_seconds(self.names), network_bytes()
-            if (new_ticks.total() - ticks.total()) / TICKS > BUSY_PROCESSORS * (now - sampled) or new_moved - moved > BUSY_BYTES_PER_SECOND * (now - sampled):
+            # The server also scans its disk on its own. Its work for us shows as traffic.
+            own_ticks = new_ticks.total() - ticks.total() - (new_ticks["server"] - ticks["server"])
+            if own_ticks / TICKS > BUSY_PROCESSORS * (now - sampled) or new_moved - moved > BUSY_BYTES_PER_SECOND * (now - sampled):
                 seconds += now - (busy_at if sampled - busy_at < PAUSE_SECONDS else sampled)
                 busy_at, self.last = now, new_ticks
             sampled, ticks, moved = now, new_ticks, new_moved

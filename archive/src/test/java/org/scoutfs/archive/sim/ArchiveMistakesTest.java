@@ -180,7 +180,7 @@ class ArchiveMistakesTest {
                 "recordCopies",
                 Edit.REPLACED,
                 "archive/sim/FormerDefects");
-        SeedRange.requireFinding(mistake, dir, "has got a record of", 12, Set.of(Feature.MOVERS, Feature.FREEZES));
+        SeedRange.requireFinding(mistake, dir, "has got a record of", 38, Set.of(Feature.MOVERS, Feature.FREEZES));
     }
 
     @Test

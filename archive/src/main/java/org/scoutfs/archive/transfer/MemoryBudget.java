@@ -63,7 +63,7 @@ public final class MemoryBudget {
 
     /**
      * Returns a buffer of at least this size, without reserving it. It may have old contents. Each garbage collection
-     * would copy a new one while its transfer runs: reuse saves a tenth of the agent's time for files of 2 MiB
+     * would copy a new one while its transfer runs: reuse saves a twentieth of the agent's time for files of 2 MiB
      * ({@code bench/run transfers far-many}).
      */
     public byte[] borrow(int bytes) {

@@ -28,6 +28,9 @@ public enum FailureMark {
 
     /** Null if there is no value, or an unknown one. */
     public static @Nullable FailureMark parse(@Nullable String value) {
+        if (value == null) {
+            return null;
+        }
         for (FailureMark failure : values()) {
             if (failure.value().equals(value)) {
                 return failure;

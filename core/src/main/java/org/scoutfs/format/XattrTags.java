@@ -1,9 +1,8 @@
 package org.scoutfs.format;
 
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Tags in an xattr's name: {@code scoutfs.} followed by {@code hide.}, {@code indx.}, {@code srch.} and {@code totl.}
@@ -15,11 +14,7 @@ public record XattrTags(boolean hide, boolean indx, boolean srch, boolean totl) 
     public static final XattrTags NONE = new XattrTags(false, false, false, false);
 
     private static final String PREFIX = "scoutfs.";
-    private static final String HIDE = "hide.";
-    private static final String INDX = "indx.";
-    private static final String SRCH = "srch.";
-    private static final String TOTL = "totl.";
-    private static final Set<String> TAGS = Set.of(HIDE, INDX, SRCH, TOTL);
+    private static final List<String> TAGS = List.of("hide.", "indx.", "srch.", "totl.");
     private static final int TAG_LENGTH = 5;
     /** Shorter names are plain, whatever they begin with. */
     private static final int MIN_TAGGED_LENGTH = 14;
@@ -34,19 +29,16 @@ public record XattrTags(boolean hide, boolean indx, boolean srch, boolean totl) 
         if (text.length() < MIN_TAGGED_LENGTH || !text.startsWith(PREFIX)) {
             return Optional.of(NONE);
         }
-        Set<String> tags = new HashSet<>();
+        boolean[] has = new boolean[TAGS.size()];
         int at = PREFIX.length();
-        for (String tag = tagAt(text, at); TAGS.contains(tag); tag = tagAt(text, at)) {
-            if (!tags.add(tag)) {
+        for (int tag = tagAt(text, at); tag >= 0; tag = tagAt(text, at)) {
+            if (has[tag]) {
                 return Optional.empty();
             }
+            has[tag] = true;
             at += TAG_LENGTH;
         }
-        if (tags.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new XattrTags(tags.contains(HIDE), tags.contains(INDX), tags.contains(SRCH), tags.contains(TOTL)));
+        return at == PREFIX.length() ? Optional.empty() : Optional.of(new XattrTags(has[0], has[1], has[2], has[3]));
     }
 
     /** Whether there is any tag. */
@@ -59,8 +51,13 @@ public record XattrTags(boolean hide, boolean indx, boolean srch, boolean totl) 
         return totl && indx;
     }
 
-    /** The five characters at {@code at}, or what there is of them. */
-    private static String tagAt(String text, int at) {
-        return text.substring(at, Math.min(at + TAG_LENGTH, text.length()));
+    /** Returns the index of the tag that begins at an offset; -1 if none does. */
+    private static int tagAt(String text, int at) {
+        for (int tag = 0; tag < TAGS.size(); tag++) {
+            if (text.startsWith(TAGS.get(tag), at)) {
+                return tag;
+            }
+        }
+        return -1;
     }
 }

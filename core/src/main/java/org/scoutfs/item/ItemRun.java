@@ -14,13 +14,25 @@ final class ItemRun implements ItemVisitor {
     private static final int INITIAL_ITEMS = 64;
 
     private int count;
-    private long[] words = new long[INITIAL_ITEMS * KeyWords.STRIDE];
-    private long[] seqs = new long[INITIAL_ITEMS];
-    private boolean[] deletions = new boolean[INITIAL_ITEMS];
+    private long[] words;
+    private long[] seqs;
+    private boolean[] deletions;
     /** Value i is from offset i to before offset i + 1. */
-    private int[] offsets = new int[INITIAL_ITEMS + 1];
+    private int[] offsets;
 
-    private byte[] values = new byte[INITIAL_ITEMS * 64];
+    private byte[] values;
+
+    ItemRun() {
+        this(INITIAL_ITEMS, INITIAL_ITEMS * 64);
+    }
+
+    private ItemRun(int items, int valueBytes) {
+        words = new long[items * KeyWords.STRIDE];
+        seqs = new long[items];
+        deletions = new boolean[items];
+        offsets = new int[items + 1];
+        values = new byte[valueBytes];
+    }
 
     boolean isEmpty() {
         return count == 0;
@@ -48,7 +60,7 @@ final class ItemRun implements ItemVisitor {
      * same item partly merged (spec/engine/forest.md#which-version-wins).
      */
     ItemRun newest(ItemRun other) {
-        ItemRun merged = new ItemRun();
+        ItemRun merged = new ItemRun(count + other.count + 1, offsets[count] + other.offsets[other.count]);
         int mine = 0;
         int theirs = 0;
         while (mine < count || theirs < other.count) {

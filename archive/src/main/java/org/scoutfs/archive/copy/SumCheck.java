@@ -145,7 +145,7 @@ final class SumCheck {
      * changed on the data device.
      */
     boolean contradictsOtherStores(ArchiveRecord copy) {
-        if (file == null) {
+        if (file == null || file.attributes().isEmpty()) {
             return false;
         }
         Set<Long> unusable = ArchiveSettings.unusable(file);

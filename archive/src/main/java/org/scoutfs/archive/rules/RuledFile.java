@@ -1,7 +1,5 @@
 package org.scoutfs.archive.rules;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -36,12 +34,20 @@ public record RuledFile(FileFacts facts, Rule rule) {
      * have recorded it.
      */
     public long lastUse(List<ArchiveStore> stores, long now) {
-        List<Long> times = new ArrayList<>(List.of(facts.stat().mtime().seconds()));
-        ArchiveRecord.copies(facts).forEach(copy -> times.add(copy.archivedSeconds()));
-        facts.marks(IndexMark.Kind.ONLINE).forEach(mark -> times.add(mark.low()));
-        stores.forEach(store -> times.add(store.uses().last(ino())));
-        times.removeIf(seconds -> seconds > now + SKEW_SECONDS);
-        times.add(0L);
-        return Collections.max(times);
+        long last = later(0, facts.stat().mtime().seconds(), now);
+        for (ArchiveRecord copy : ArchiveRecord.copies(facts)) {
+            last = later(last, copy.archivedSeconds(), now);
+        }
+        for (IndexMark mark : facts.marks(IndexMark.Kind.ONLINE)) {
+            last = later(last, mark.low(), now);
+        }
+        for (ArchiveStore store : stores) {
+            last = later(last, store.uses().last(ino()), now);
+        }
+        return last;
+    }
+
+    private static long later(long last, long seconds, long now) {
+        return seconds > now + SKEW_SECONDS ? last : Math.max(last, seconds);
     }
 }

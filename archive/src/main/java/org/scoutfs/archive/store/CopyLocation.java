@@ -39,28 +39,23 @@ public record CopyLocation(ObjectName name, @Nullable Part in) {
      */
     public record Part(String object, long offset, long bytes) {
         private static final int MAX_DIGITS = 18;
+        private static final Alphabet IN_NAMES =
+                new Alphabet("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_./=-");
 
         /** Parses {@code NAME@OFFSET+BYTES}. Returns null if the text does not have that form. */
         public static @Nullable Part parse(String text) {
             int at = text.indexOf('@');
             int plus = text.indexOf('+');
-            return isName(text, at) && isNumber(text, at + 1, plus) && isNumber(text, plus + 1, text.length())
+            String name = text.substring(0, Math.max(0, at));
+            return at > 0
+                            && IN_NAMES.containsAll(name)
+                            && isNumber(text, at + 1, plus)
+                            && isNumber(text, plus + 1, text.length())
                     ? new Part(
-                            text.substring(0, at),
+                            name,
                             Long.parseLong(text, at + 1, plus, 10),
                             Long.parseLong(text, plus + 1, text.length(), 10))
                     : null;
-        }
-
-        private static boolean isName(String text, int end) {
-            for (int i = 0; i < end; i++) {
-                char c = text.charAt(i);
-                boolean plain = c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z';
-                if (!plain && "_./=-".indexOf(c) < 0) {
-                    return false;
-                }
-            }
-            return end > 0;
         }
 
         private static boolean isNumber(String text, int from, int end) {

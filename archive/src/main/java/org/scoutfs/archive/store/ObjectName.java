@@ -2,7 +2,6 @@ package org.scoutfs.archive.store;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObjectName(long ino, long version, String digest) {
     private static final int GROUP_BITS = 10;
-    private static final int LOWER_CASE_BIT = 0x20;
+    private static final Alphabet DIGITS = new Alphabet("0123456789abcdef");
 
     /** Parses {@code INO.VERSION.DIGEST}. Returns null if the text does not have that form. */
     public static @Nullable ObjectName parse(String text) {
@@ -28,18 +27,15 @@ public record ObjectName(long ino, long version, String digest) {
                 || !isPlainNumber(text, version, digest - 1)) {
             return null;
         }
-        for (int i = digest; i < text.length(); i++) {
-            char c = text.charAt(i);
-            // Digits and small letters have this bit. A test of ranges would branch at random.
-            if (!HexFormat.isHexDigit(c) || (c & LOWER_CASE_BIT) == 0) {
-                return null;
-            }
+        String hex = text.substring(digest);
+        if (!DIGITS.containsAll(hex)) {
+            return null;
         }
         try {
             return new ObjectName(
                     Long.parseUnsignedLong(text, 0, version - 1, 10),
                     Long.parseUnsignedLong(text, version, digest - 1, 10),
-                    text.substring(digest));
+                    hex);
 
         } catch (NumberFormatException e) {
             return null;

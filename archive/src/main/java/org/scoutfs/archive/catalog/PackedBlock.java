@@ -47,7 +47,7 @@ final class PackedBlock {
      * @param effort the compression level of {@link Deflater}; 0 does not compress
      */
     static byte[] pack(List<CatalogRecord> records, int level, int effort, long segment, long position) {
-        byte[] unpacked = RecordBytes.encode(records);
+        byte[] unpacked = RecordBytes.encode(records, effort != 0);
         byte[] block = new byte[HEADER + unpacked.length];
         int length = effort == 0 ? 0 : deflate(unpacked, block, effort);
         if (length == 0) {

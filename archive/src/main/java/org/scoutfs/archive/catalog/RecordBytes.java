@@ -14,7 +14,7 @@ import org.scoutfs.catalog.CatalogRecord.Kind;
  * <pre>
  * number of records, width         numbers of 7 bits a byte, the lowest first; the top bit says that more follow
  * for each record                  kind, inode number less that of the record before, part, length of the value
- * for each i below width           byte i of each value of kind INODE; width is the length of the shortest
+ * for each i below width           byte i of each value of kind INODE; width is 0 or the length of the shortest
  * for each record                  the rest of its value
  * </pre>
  */
@@ -30,10 +30,11 @@ final class RecordBytes {
         return KINDS.indexOf(kind);
     }
 
-    static byte[] encode(List<CatalogRecord> records) {
+    /** @param inColumns false for a block that is not compressed, and so gains nothing by columns */
+    static byte[] encode(List<CatalogRecord> records, boolean inColumns) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(1 << 17);
         int width = records.stream()
-                .filter(record -> record.kind() == Kind.INODE)
+                .filter(record -> inColumns && record.kind() == Kind.INODE)
                 .mapToInt(record -> record.value().length)
                 .min()
                 .orElse(0);

@@ -13,8 +13,8 @@ import org.scoutfs.error.FsException;
 
 /** Writes, opens and removes the segments of a catalog in a storage. Thread-safe. */
 final class StoredSegments {
-    /** The deflate level for segments. Level 6 takes twice as long and saves only 4 %. */
-    private static final int EFFORT = 3;
+    /** The deflate level for segments. For archived files, level 3 takes half as long again and saves nothing. */
+    private static final int EFFORT = 1;
 
     private final ObjectStorage storage;
     private final LongSupplier ids;

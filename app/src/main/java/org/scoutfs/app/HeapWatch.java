@@ -24,7 +24,9 @@ final class HeapWatch {
 
     private final LongSupplier usedBytes;
     private final Runnable collect;
+    /** The most that a collection has left, since the last one that was due by time. */
     private long liveBytes;
+
     private long polls;
 
     HeapWatch(LongSupplier usedBytes, Runnable collect) {
@@ -55,9 +57,10 @@ final class HeapWatch {
         // A collection takes longer with more live objects, so a large heap waits for more garbage.
         long garbageBytes = Math.max(MIN_GARBAGE_BYTES, liveBytes / 2);
         if (polls == MAX_POLLS || usedBytes.getAsLong() > liveBytes + garbageBytes) {
-            polls = 0;
             collect.run();
-            liveBytes = usedBytes.getAsLong();
+            // Memory that the heap has needed lately stays resident, so a lower limit would only add collections.
+            liveBytes = Math.max(polls == MAX_POLLS ? 0 : liveBytes, usedBytes.getAsLong());
+            polls %= MAX_POLLS;
         }
     }
 }

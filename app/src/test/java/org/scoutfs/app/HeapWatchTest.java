@@ -30,6 +30,23 @@ class HeapWatchTest {
     }
 
     @Test
+    void memoryThatWasNeededIsUsedUntilTheNextCollectionByTime() {
+        AtomicLong usedMib = new AtomicLong(300);
+        AtomicLong liveMib = new AtomicLong(200);
+        HeapWatch watch = new HeapWatch(() -> usedMib.get() * MIB, () -> usedMib.set(liveMib.get()));
+        watch.poll();
+        liveMib.set(50);
+        long[] peakMib = new long[2];
+        for (long poll = 1; poll < 2 * HeapWatch.MAX_POLLS; poll++) {
+            usedMib.incrementAndGet();
+            watch.poll();
+            peakMib[(int) (poll / HeapWatch.MAX_POLLS)] =
+                    Math.max(peakMib[(int) (poll / HeapWatch.MAX_POLLS)], poll < 200 ? 0 : usedMib.get());
+        }
+        assertThat(peakMib).containsExactly(200 + 128, 50 + 128);
+    }
+
+    @Test
     void garbageThatGathersSlowlyIsCollectedAllTheSame() {
         AtomicInteger collections = new AtomicInteger();
         HeapWatch watch = new HeapWatch(() -> 100 * MIB, collections::incrementAndGet);

@@ -1,13 +1,16 @@
 package org.scoutfs.bulk;
 
 import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.TreeWalk.Taken;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.fs.Attributes;
@@ -203,9 +206,23 @@ final class UserOrders implements TreeWalk.Visitor {
     }
 
     private BulkEntry entry(byte[] name, FileFacts facts, boolean changed) {
-        FileFacts shown = unusableStores.isEmpty() ? facts : facts.with(FileFacts.ARCHIVE_SETTINGS, unusableStores);
-        MemorySegment data = MemorySegment.ofArray(shown.encode());
+        MemorySegment data = MemorySegment.ofArray(shown(facts).encode());
         return new BulkEntry(BulkEntry.Kind.FILE, changed, 0, name, FileStat.NONE, List.of(), data);
+    }
+
+    private FileFacts shown(FileFacts facts) {
+        if (order == BulkOrder.PIN || request.argument() != UserRequest.ONLY_REQUESTS) {
+            return unusableStores.isEmpty() ? facts : facts.with(FileFacts.ARCHIVE_SETTINGS, unusableStores);
+        }
+        Map<String, String> requests = new HashMap<>();
+        facts.attributes().forEach((name, value) -> {
+            if (name.equals(FailureMark.NAME)
+                    || IndexMark.Kind.STAGE.parse(name) != null
+                    || IndexMark.Kind.RELEASE.parse(name) != null) {
+                requests.put(name, value);
+            }
+        });
+        return new FileFacts(facts.stat(), facts.version(), facts.metaSeq(), facts.ctime(), requests, List.of());
     }
 
     private void apply(UserMarks marks) throws FsException {

@@ -26,6 +26,12 @@ import org.scoutfs.vfs.Vfs;
  * @param paths from what the caller has opened, with a slash between names; an empty one is the open file itself
  */
 public record UserRequest(long argument, MemorySegment place, List<String> paths) {
+    /**
+     * The argument of {@link BulkOrder#USER_FACTS} and of the two requests for a caller that needs no attributes but
+     * the requests and their failure. Earlier daemons ignore it.
+     */
+    public static final long ONLY_REQUESTS = 1;
+
     private static final int ANSWER_BYTES = 1 << 20;
 
     /** All regular files below the open directory. */

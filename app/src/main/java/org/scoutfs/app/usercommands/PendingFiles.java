@@ -46,7 +46,7 @@ final class PendingFiles implements UserFiles.Visitor {
     private final UserReport report;
     private final HostClock clock;
     private final Consumer<FileState> done;
-    private final UserFiles polls = new UserFiles(BulkOrder.USER_FACTS, 0, this);
+    private final UserFiles polls;
     private final Deque<String> paths = new ArrayDeque<>();
 
     /**
@@ -63,6 +63,7 @@ final class PendingFiles implements UserFiles.Visitor {
         this.report = report;
         this.clock = clock;
         this.done = done;
+        this.polls = new UserFiles(BulkOrder.USER_FACTS, report.wantedFacts(), this);
     }
 
     void add(String path) throws FsException {
@@ -100,12 +101,11 @@ final class PendingFiles implements UserFiles.Visitor {
                 explain(paths.element());
                 checkNanos = clock.nanoTime();
             }
-            long idleNanos = (now - progressNanos) / 8;
+            long idleNanos = (now - progressNanos) / 32;
             batch = Math.clamp(
                     MIN_POLLED * (1 + idleNanos / MIN_PAUSE_NANOS) + 4L * ended, MIN_POLLED, UserFiles.BATCH);
             if (ended <= polled / 2) {
-                // The pause leaves most of the mount's time to the agent, and lengthens a long wait by at most an
-                // eighth.
+                // The pause leaves most of the mount's time to the agent, and lengthens a long wait by at most 3 %.
                 pause(Math.max(4 * (now - startNanos), idleNanos));
             }
         }

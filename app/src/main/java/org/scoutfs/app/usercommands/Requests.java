@@ -48,7 +48,8 @@ public final class Requests implements UserFiles.Visitor {
             PendingFiles pending = wait ? new PendingFiles(requests.kind, report, host.clock(), requests::done) : null;
             requests.pending = pending;
             report.startPhase("requested", 0, false);
-            options.run(paths, new UserFiles(order, argument, requests));
+            boolean isRequest = order == BulkOrder.REQUEST_STAGE || order == BulkOrder.REQUEST_RELEASE;
+            options.run(paths, new UserFiles(order, isRequest ? report.wantedFacts() : argument, requests));
             if (pending != null) {
                 pending.awaitAll();
             }

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.bulk.UserRequest;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.output.Output;
 import org.scoutfs.cli.output.Row;
@@ -76,6 +77,11 @@ final class UserReport implements AutoCloseable {
 
     synchronized void row(Row row) {
         rows.row(row);
+    }
+
+    /** Returns the argument of a {@link UserRequest} whose answer has all that {@link #result} prints. */
+    long wantedFacts() {
+        return json ? 0 : UserRequest.ONLY_REQUESTS;
     }
 
     /** Prints a row only if {@code --json} was given. */

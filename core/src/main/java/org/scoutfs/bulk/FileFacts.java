@@ -129,6 +129,11 @@ public record FileFacts(
         return new FileFacts(stat, version, metaSeq, ctime, all, links);
     }
 
+    /** Returns these facts as they will be when all offline blocks are staged. */
+    public FileFacts staged() {
+        return new FileFacts(stat.staged(), version, metaSeq, ctime, attributes, links);
+    }
+
     /** Its places in one index. */
     public List<IndexMark> marks(IndexMark.Kind kind) {
         List<IndexMark> marks = new ArrayList<>();

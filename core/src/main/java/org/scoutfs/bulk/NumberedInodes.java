@@ -127,15 +127,20 @@ public final class NumberedInodes {
                     || !record.change().apply(vfs, who)) {
                 return false;
             }
-            try {
-                for (AttributeChange mark : record.marks()) {
-                    mark.apply(vfs, who);
-                }
-            } catch (FsException e) {
-                // The record counts without them. The agent's review sets missing marks, or reports why it cannot.
-            }
+            tryMarks(record.marks());
             return true;
         });
+    }
+
+    /** Changes the marks of an inode that is in use, up to the first that fails. */
+    void tryMarks(List<AttributeChange> marks) {
+        try {
+            for (AttributeChange mark : marks) {
+                mark.apply(vfs, who);
+            }
+        } catch (FsException e) {
+            // The agent finds the file again in an index. It then corrects the marks, or reports why it cannot.
+        }
     }
 
     @FunctionalInterface

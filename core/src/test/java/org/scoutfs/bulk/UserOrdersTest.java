@@ -2,7 +2,9 @@ package org.scoutfs.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.fs.FsErrors.assertFails;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.IndexMark.Kind;
+import org.scoutfs.format.Le;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Credentials;
@@ -113,6 +116,56 @@ class UserOrdersTest {
             outcomes.add(name.isEmpty() ? outcome : name + " " + outcome);
         }
         return outcomes;
+    }
+
+    @Test
+    void aShortAnswerHasTheRequestsAndTheirFailure() throws Exception {
+        cluster.simulation.run(() -> {
+            long ino = offline(file(TOP, "f", ALICE, 0644));
+            set(ino, "scoutfs.hide.archive", "v=1 archived=77");
+            UserRequest request = UserRequest.list(UserRequest.ONLY_REQUESTS, List.of("f"));
+            String mark = new IndexMark(Kind.STAGE, ALICE.uid(), 77).name();
+            FileFacts requested = UserAnswer.facts(request.run(BulkOrder.REQUEST_STAGE, vfs, ALICE, TOP)
+                    .entries()
+                    .getFirst());
+            assertThat(requested.attributes()).containsOnlyKeys(mark);
+            assertThat(requested.stat().offlineBlocks()).isOne();
+
+            set(ino, FailureMark.NAME, FailureMark.LOST.value());
+            FileFacts polled = UserAnswer.facts(
+                    request.run(BulkOrder.USER_FACTS, vfs, ALICE, TOP).entries().getFirst());
+            assertThat(polled.attributes()).containsOnlyKeys(mark, FailureMark.NAME);
+        });
+    }
+
+    @Test
+    void aRequestEndsOnlyWithTheContentsOfItsFile() throws Exception {
+        cluster.simulation.run(() -> {
+            long right = offline(file(TOP, "right", ALICE, 0644));
+            long wrong = offline(file(TOP, "wrong", ALICE, 0644));
+            run(BulkOrder.REQUEST_STAGE, ALICE, "right", "wrong");
+            IndexMark mark = facts(right).marks(Kind.STAGE).getFirst();
+            MemorySegment contents = MemorySegment.ofArray(new byte[BLOCK]);
+            MemorySegment in = StagedFile.write(
+                    List.of(
+                            new StagedFile(wrong, facts(wrong).version() + 1, contents),
+                            new StagedFile(right, facts(right).version(), contents)),
+                    List.of(AttributeChange.remove(right, mark), AttributeChange.remove(wrong, mark)),
+                    Arena.ofAuto());
+            MemorySegment out = MemorySegment.ofArray(new byte[2 * Outcome.BYTES]);
+            for (long bytes : new long[] {0, 7, 20, in.byteSize() - 1}) {
+                assertFails(
+                        Errno.EINVAL, () -> BulkOrder.STAGE_AND_MARK.run(vfs, ROOT, TOP, in.asSlice(0, bytes), out));
+            }
+
+            BulkOrder.STAGE_AND_MARK.run(vfs, ROOT, TOP, in, out);
+
+            assertThat(List.of(Le.i32(out, 0), Le.i32(out, Outcome.BYTES)))
+                    .containsExactly(Outcome.DIFFERENT, Outcome.DONE);
+            assertThat(facts(right).stat().offlineBlocks()).isZero();
+            assertThat(facts(right).marks(Kind.STAGE)).isEmpty();
+            assertThat(facts(wrong).marks(Kind.STAGE)).containsExactly(mark);
+        });
     }
 
     @Test

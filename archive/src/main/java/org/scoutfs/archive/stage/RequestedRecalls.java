@@ -20,6 +20,8 @@ import org.scoutfs.archive.movers.Job;
 import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentTroubles;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.bulk.FileFacts;
@@ -91,6 +93,9 @@ public final class RequestedRecalls {
     /** Whether any request was left unfinished because of a failure or a cold copy. */
     private boolean incomplete;
 
+    /** Whether requests are passed through only once. Each file must then be seen online after a commit. */
+    private boolean draining;
+
     private record Ended(long ino, int uid, RecallResult result) {}
 
     private static final class User {
@@ -148,7 +153,8 @@ public final class RequestedRecalls {
      * @return whether there may be more to do at once
      */
     public boolean round() throws FsException, InterruptedException {
-        return round(Integer.MAX_VALUE);
+        draining = false;
+        return serve();
     }
 
     /**
@@ -163,13 +169,14 @@ public final class RequestedRecalls {
         }
         users.clear();
         incomplete = false;
-        while (round(1) && !staging.stop.getAsBoolean()) {
+        draining = true;
+        while (serve() && !staging.stop.getAsBoolean()) {
             // The next round follows at once.
         }
         return !incomplete;
     }
 
-    private boolean round(int maxPasses) throws FsException, InterruptedException {
+    private boolean serve() throws FsException, InterruptedException {
         VolumeIndexes indexes = staging.indexes();
         if (indexes == null) {
             return false;
@@ -184,7 +191,7 @@ public final class RequestedRecalls {
             uid = first.getFirst().mark().high();
             present.add(uid);
             User user = users.computeIfAbsent(uid, number -> new User(number, clock.nanoTime()));
-            boolean due = user.passes < maxPasses && clock.nanoTime() - user.notBeforeNanos >= 0;
+            boolean due = (!draining || user.passes == 0) && clock.nanoTime() - user.notBeforeNanos >= 0;
             if (due && (!needsWindow(user) || readWindow(indexes, user))) {
                 reading.add(user);
             }
@@ -276,15 +283,17 @@ public final class RequestedRecalls {
                 due.merge(entry.ino(), awaited, Boolean::logicalOr);
             }
         }
-        request(indexes, user, due);
+        request(user, due);
         return true;
     }
 
-    private void request(VolumeIndexes indexes, User user, Map<Long, Boolean> due) throws FsException {
+    private void request(User user, Map<Long, Boolean> due) throws FsException {
         int uid = (int) user.uid;
         List<OfflineFile> files = new ArrayList<>();
         VolumeIndexes.Failed unreadable = (ino, why) -> ended.add(new Ended(ino, uid, new RecallResult.Later(why)));
-        for (FileFacts facts : indexes.facts(List.copyOf(due.keySet()), false, unreadable)) {
+        RuleBook book = Objects.requireNonNull(staging.files().book());
+        for (RuledFile ruled : book.find(List.copyOf(due.keySet()), unreadable).inodes()) {
+            FileFacts facts = ruled.facts();
             if (facts.marks(IndexMark.Kind.STAGE).isEmpty()) {
                 continue;
             }
@@ -292,6 +301,9 @@ public final class RequestedRecalls {
             given.put(facts.ino(), Objects.requireNonNull(due.remove(facts.ino())));
             if (OfflineFile.isOffline(facts)) {
                 files.add(staging.offline(facts));
+                if (files.getLast().simple() && !draining) {
+                    staging.marks.plan(ruled);
+                }
             } else {
                 ended.add(new Ended(facts.ino(), uid, new RecallResult.Staged()));
             }
@@ -308,8 +320,13 @@ public final class RequestedRecalls {
      */
     private void endRequests(VolumeIndexes indexes) throws FsException {
         List<Ended> results = new ArrayList<>();
+        boolean marked = false;
         for (Ended next = ended.poll(); next != null; next = ended.poll()) {
-            results.add(next);
+            if (staging.marks.forget(next.ino)) {
+                marked = true;
+            } else {
+                results.add(next);
+            }
             given.remove(next.ino);
         }
         Set<Long> over = new LinkedHashSet<>();
@@ -331,8 +348,10 @@ public final class RequestedRecalls {
         Set<Long> stay = new RequestMarks(staging.volume, indexes).end(over, failures, staging);
         stay.forEach(queue::postponeRequest);
         incomplete |= !stay.isEmpty();
-        if (!over.isEmpty() && given.isEmpty()) {
+        if ((marked || !over.isEmpty()) && given.isEmpty()) {
             indexes.refresh();
+        } else if (marked) {
+            staging.volume.sync();
         }
     }
 

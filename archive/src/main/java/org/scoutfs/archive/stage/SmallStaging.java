@@ -130,8 +130,8 @@ public final class SmallStaging {
         if (files.isEmpty() || staging.stop.getAsBoolean() || !staging.space.reserve(bytes, StageSpace.Claim.REQUEST)) {
             return Set.of();
         }
-        Set<Long> done = staging.volume.stageSmall(files);
         long seconds = staging.clock.wallTime().seconds();
+        Set<Long> done = staging.marks.stage(files, seconds);
         for (StagedFile file : files) {
             if (done.contains(file.ino())) {
                 staging.stores().recordUse(file.ino(), seconds);

@@ -38,6 +38,7 @@ public final class Staging {
     final StageSpace space;
     final SmallStaging small;
     final LoadRequests loadRequests;
+    final PlannedMarks marks;
     final CopyAccess access;
 
     private final ArchiveContext context;
@@ -64,6 +65,7 @@ public final class Staging {
         this.sources = new Sources(context, acceptsOlder);
         this.space = new StageSpace(volume, clock, context.pressure());
         this.loadRequests = new LoadRequests(clock);
+        this.marks = new PlannedMarks(context);
         this.onlineReads = new OnlineReads(volume);
         this.access = CopyAccess.RECALL;
         this.small = new SmallStaging(this);
@@ -87,6 +89,7 @@ public final class Staging {
         this.sources = others.sources;
         this.space = others.space;
         this.loadRequests = others.loadRequests;
+        this.marks = others.marks;
         this.onlineReads = others.onlineReads;
         this.access = access;
         this.small = new SmallStaging(this);

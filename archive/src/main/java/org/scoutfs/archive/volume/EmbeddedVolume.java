@@ -267,11 +267,16 @@ public final class EmbeddedVolume implements Volume {
 
     @Override
     public Set<Long> stageSmall(List<StagedFile> files) throws FsException {
-        Recalls recalls = new Recalls(vfs, CALLER);
+        return stageAndMark(files, List.of());
+    }
+
+    @Override
+    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
+        int[] outcomes = new Recalls(vfs, CALLER).stage(files, marks);
         Set<Long> done = new HashSet<>();
-        for (StagedFile file : files) {
-            if (recalls.stage(file) == Outcome.DONE) {
-                done.add(file.ino());
+        for (int i = 0; i < outcomes.length; i++) {
+            if (outcomes[i] == Outcome.DONE) {
+                done.add(files.get(i).ino());
             }
         }
         return done;

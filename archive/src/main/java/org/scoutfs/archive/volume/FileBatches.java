@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.NewRecord;
@@ -122,13 +123,20 @@ final class FileBatches {
     }
 
     /**
-     * Stages many small files at once, for {@link Volume#stageSmall}. Returns null if the call is unsupported or fails.
+     * Stages many small files at once, for {@link Volume#stageAndMark}. Returns null if the call is unsupported or
+     * fails.
      */
     @Nullable
-    Set<Long> stage(List<StagedFile> files) {
+    Set<Long> stage(List<StagedFile> files, List<AttributeChange> marks) {
+        BulkOrder order = marks.isEmpty() ? BulkOrder.STAGE_FILES : BulkOrder.STAGE_AND_MARK;
+        if (!supports(order)) {
+            return null;
+        }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment outcomes = arena.allocate((long) files.size() * Outcome.BYTES);
-            if (send(BulkOrder.STAGE_FILES, StagedFile.write(files, arena), outcomes) < 0) {
+            MemorySegment request =
+                    marks.isEmpty() ? StagedFile.write(files, arena) : StagedFile.write(files, marks, arena);
+            if (send(order, request, outcomes) < 0) {
                 return null;
             }
             Set<Long> done = new HashSet<>();

@@ -325,8 +325,13 @@ public final class MountedVolume implements Volume {
 
     @Override
     public Set<Long> stageSmall(List<StagedFile> files) throws FsException {
-        Set<Long> done = batches.stage(files);
+        Set<Long> done = batches.stage(files, List.of());
         return done != null ? done : Volume.super.stageSmall(files);
+    }
+
+    @Override
+    public @Nullable Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) {
+        return batches.stage(files, marks);
     }
 
     @Override

@@ -246,6 +246,16 @@ public interface Volume extends AutoCloseable {
     }
 
     /**
+     * Stages files like {@link #stageSmall}, and changes the marks of each after its contents. A mark that fails is not
+     * reported.
+     *
+     * @return null if the mount cannot do both in one call
+     */
+    default @Nullable Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
+        return null;
+    }
+
+    /**
      * Returns completely offline files in the directory of a file, first those that a listing has after it; none if the
      * mount does not support that.
      */

@@ -44,6 +44,7 @@ final class WatchedVolume {
             "failWaiting",
             "refuseWaiting",
             "stageSmall",
+            "stageAndMark",
             "replaceRecords",
             "recordCopies",
             "releaseFiles",
@@ -112,13 +113,16 @@ final class WatchedVolume {
                         }
                         if (object instanceof VolumeFile && (name.equals("stage") || name.equals("punch"))) {
                             world.staged.put(ino, (Long) arguments[0]);
-                        } else if (name.equals("stageSmall")) {
+                        } else if (name.equals("stageSmall") || name.equals("stageAndMark")) {
                             ((List<?>) arguments[0])
                                     .stream()
                                             .map(StagedFile.class::cast)
                                             .forEach(file -> world.staged.put(file.ino(), file.version()));
                         }
                         Object result = invoke(object, method, arguments);
+                        if (name.equals("stageAndMark")) {
+                            checkMarks((List<?>) arguments[1], (Set<?>) result);
+                        }
                         if (record != null && (Boolean) result) {
                             noteRecord(record.name(), record.value());
                         }
@@ -179,6 +183,15 @@ final class WatchedVolume {
             }
         }
         return done;
+    }
+
+    private void checkMarks(List<?> marks, Set<?> staged) throws FsException {
+        for (AttributeChange mark :
+                marks.stream().map(AttributeChange.class::cast).toList()) {
+            if (staged.contains(mark.ino())) {
+                check(mark);
+            }
+        }
     }
 
     private Set<Long> releaseFiles(Volume volume, List<?> items) throws Exception {

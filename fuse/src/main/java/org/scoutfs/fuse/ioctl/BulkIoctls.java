@@ -21,6 +21,7 @@ final class BulkIoctls {
                 && order.changes()
                 && order != BulkOrder.RELEASE_FILES
                 && order != BulkOrder.STAGE_FILES
+                && order != BulkOrder.STAGE_AND_MARK
                 && !commits(order);
     }
 

@@ -1,0 +1,76 @@
+package org.scoutfs.archive.stage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.review.FileReview;
+import org.scoutfs.archive.rules.RuledFile;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.StagedFile;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.IndexMark;
+
+/**
+ * Ends the stage requests of small files in the call that stages them. This optimization saves each file one change and
+ * one read of its facts ({@code bench/run transfers small}). Thread-safe.
+ *
+ * <p>The mount changes the marks after the contents, so a crash that loses the contents leaves the request. The next
+ * pass through the index ends a request that has stayed, and the review corrects the marks of a file that has changed
+ * since they were planned.
+ */
+final class PlannedMarks {
+    private final ArchiveContext context;
+
+    /** The changes for each file. The list is empty once the mount has got them. */
+    private final Map<Long, List<AttributeChange>> planned = new ConcurrentHashMap<>();
+
+    PlannedMarks(ArchiveContext context) {
+        this.context = context;
+    }
+
+    /** Plans the marks of a requested file that is small and wholly offline. {@link #forget} must follow. */
+    void plan(RuledFile file) {
+        FileFacts facts = file.facts();
+        if (facts.attribute(LoadRequests.AWAITED_BYTE) == null) {
+            List<AttributeChange> changes = new ArrayList<>(FileReview.afterStage(
+                    new RuledFile(facts.staged(), file.rule()), context.stores().all(), context.nowSeconds()));
+            facts.marks(IndexMark.Kind.STAGE).forEach(mark -> changes.add(AttributeChange.remove(file.ino(), mark)));
+            planned.put(file.ino(), changes);
+        }
+    }
+
+    /**
+     * Stages files, with their planned marks if the mount can do that. Returns the files that were staged.
+     *
+     * @param useSeconds the Unix time of their last use. With any other time, the review would change the files again
+     */
+    Set<Long> stage(List<StagedFile> files, long useSeconds) throws FsException {
+        List<AttributeChange> marks = new ArrayList<>();
+        for (StagedFile file : files) {
+            planned.getOrDefault(file.ino(), List.of()).forEach(change -> marks.add(usedAt(change, useSeconds)));
+        }
+        Set<Long> done = marks.isEmpty() ? null : context.volume().stageAndMark(files, marks);
+        if (done == null) {
+            return context.volume().stageSmall(files);
+        }
+        done.forEach(ino -> planned.replace(ino, List.of()));
+        return done;
+    }
+
+    private static AttributeChange usedAt(AttributeChange change, long seconds) {
+        IndexMark online = change.value() == null ? null : IndexMark.Kind.ONLINE.parse(change.name());
+        return online == null || online.low() >= seconds
+                ? change
+                : AttributeChange.add(change.ino(), new IndexMark(online.kind(), online.high(), seconds));
+    }
+
+    /** Forgets a file, and returns whether it was staged with its marks. */
+    boolean forget(long ino) {
+        List<AttributeChange> left = planned.remove(ino);
+        return left != null && left.isEmpty();
+    }
+}

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicLong;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
@@ -25,8 +25,7 @@ public final class StagedParts {
 
     private final RecentUses times;
     private final boolean remote;
-    private final ReentrantLock loading = new ReentrantLock();
-    private long loadedSeconds;
+    private final AtomicLong loadedSeconds = new AtomicLong();
 
     StagedParts(ObjectStorage storage) {
         this.times = new RecentUses(storage, "staged/", MAX_PARTS);
@@ -48,14 +47,9 @@ public final class StagedParts {
      * Reads from the store which parts other processes have staged and found sound, unless that was done a moment ago.
      */
     public void refresh(long nowSeconds) throws IOException {
-        loading.lock();
-        try {
-            if (remote && Math.abs(nowSeconds - loadedSeconds) >= RELOAD_SECONDS) {
-                times.load(nowSeconds - TRUST_SECONDS);
-                loadedSeconds = nowSeconds;
-            }
-        } finally {
-            loading.unlock();
+        if (remote && Math.abs(nowSeconds - loadedSeconds.get()) >= RELOAD_SECONDS) {
+            times.load(nowSeconds - TRUST_SECONDS);
+            loadedSeconds.set(nowSeconds);
         }
     }
 

@@ -110,8 +110,11 @@ public record FileFacts(
                         .toList();
         Map<String, String> attributes = queries.attributes(found.ino(), FileFacts::isIncluded);
         attributes.replaceAll(FileFacts::shortened);
+        // A request ends right after its file is staged. That file must not seem to be offline without a request.
+        Attributes later = found.offlineBlocks() > 0 ? vfs.getattr(found.ino()) : found;
+        Attributes inode = later.offlineBlocks() == 0 && later.dataVersion() == found.dataVersion() ? later : found;
         return new FileFacts(
-                FileStat.of(found), found.dataVersion(), found.metaSeq(), found.ctime(), attributes, links);
+                FileStat.of(inode), inode.dataVersion(), inode.metaSeq(), inode.ctime(), attributes, links);
     }
 
     public long ino() {

@@ -22,6 +22,7 @@ import org.scoutfs.format.IndexMark.Kind;
 import org.scoutfs.format.Le;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.fs.AttributeChanges;
+import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
@@ -158,12 +159,14 @@ class UserOrdersTest {
                         Errno.EINVAL, () -> BulkOrder.STAGE_AND_MARK.run(vfs, ROOT, TOP, in.asSlice(0, bytes), out));
             }
 
+            Attributes before = vfs.getattr(right);
             BulkOrder.STAGE_AND_MARK.run(vfs, ROOT, TOP, in, out);
 
             assertThat(List.of(Le.i32(out, 0), Le.i32(out, Outcome.BYTES)))
                     .containsExactly(Outcome.DIFFERENT, Outcome.DONE);
             assertThat(facts(right).stat().offlineBlocks()).isZero();
             assertThat(facts(right).marks(Kind.STAGE)).isEmpty();
+            assertThat(FileFacts.of(vfs, before, false)).isEqualTo(facts(right));
             assertThat(facts(wrong).marks(Kind.STAGE)).containsExactly(mark);
         });
     }

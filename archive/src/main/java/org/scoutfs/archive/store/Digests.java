@@ -25,7 +25,7 @@ public final class Digests {
     }
 
     static byte[] of(MemorySegment part) {
-        MessageDigest digest = sha256();
+        MessageDigest digest = SystemSha256.create();
         digest.update(part.asByteBuffer());
         return digest.digest();
     }

@@ -1,7 +1,14 @@
 package org.scoutfs.archive.storage.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Base64;
 import java.util.Locale;
 import java.util.stream.Stream;
 import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
@@ -37,6 +44,25 @@ final class Proxies {
             proxy.username(login[0]).password(login.length > 1 ? login[1] : "");
         }
         return proxy.build();
+    }
+
+    /** Prepares a connection to a server, through the proxy if there is one. */
+    static HttpURLConnection open(URI server, ProxyConfiguration proxy) throws IOException {
+        if (proxy.host() == null
+                || proxy.nonProxyHosts().stream().anyMatch(server.getHost().toLowerCase(Locale.ROOT)::matches)) {
+            return (HttpURLConnection) server.toURL().openConnection();
+        }
+        HttpURLConnection connection = (HttpURLConnection) server.toURL()
+                .openConnection(
+                        new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
+        if (proxy.username() != null
+                && proxy.password() != null
+                && !proxy.password().isEmpty()) {
+            byte[] login = (proxy.username() + ":" + proxy.password()).getBytes(UTF_8);
+            connection.setRequestProperty(
+                    "Proxy-Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+        }
+        return connection;
     }
 
     private static URI parse(String text) {

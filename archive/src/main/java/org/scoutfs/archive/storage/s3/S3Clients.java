@@ -2,11 +2,11 @@ package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.host.HostClock;
@@ -23,7 +23,6 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -92,12 +91,9 @@ final class S3Clients {
 
     private S3Client client(ExecutionInterceptor observer, HostClock clock) throws IOException {
         URI endpoint = endpoint();
-        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder().socketTimeout(environment.timeout());
-        if (settings.caBundle() != null) {
-            http.tlsTrustManagersProvider(TrustedCertificates.with(Path.of(settings.caBundle())));
-        }
+        SSLSocketFactory tls = TrustedCertificates.sockets(settings.caBundle());
         Function<URI, SdkHttpClient> clients = server -> new WriteTimeout(
-                http.proxyConfiguration(Proxies.of(server, environment)).build(), environment.timeout());
+                new JdkHttp(tls, Proxies.of(server, environment), environment.timeout()), environment.timeout());
         String region = region(endpoint);
         // Use only the web identity if there is one: a Kubernetes pod must not fall back to the permissions of its
         // node.

@@ -52,7 +52,7 @@ record WriteTimeout(SdkHttpClient http, Duration timeout) implements SdkHttpClie
                     .build()));
         }
 
-        /** The client reads the next few kilobytes of a body when it has written the previous ones. */
+        /** The client reads the next piece of a body when it has written the previous one. */
         private InputStream watch(InputStream body) {
             return new FilterInputStream(body) {
                 @Override

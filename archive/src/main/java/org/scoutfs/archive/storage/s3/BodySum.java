@@ -20,23 +20,23 @@ enum BodySum {
         return this == CRC ? ChecksumAlgorithm.CRC32_C : null;
     }
 
-    PutObjectRequest.Builder addTo(PutObjectRequest.Builder request, byte[] body, int length) {
+    PutObjectRequest.Builder addTo(PutObjectRequest.Builder request, Body body) {
         if (this == CRC) {
-            return request.checksumCRC32C(crc(body, length));
+            return request.checksumCRC32C(crc(body));
         }
-        Md5 digest = Md5.of(body, length);
+        Md5 digest = Md5.of(body);
         return request.contentMD5(digest.base64()).metadata(Map.of(S3Bucket.DIGEST, digest.hex()));
     }
 
-    UploadPartRequest.Builder addTo(UploadPartRequest.Builder request, byte[] body, int length) {
+    UploadPartRequest.Builder addTo(UploadPartRequest.Builder request, Body body) {
         return this == CRC
-                ? request.checksumCRC32C(crc(body, length))
-                : request.contentMD5(Md5.of(body, length).base64());
+                ? request.checksumCRC32C(crc(body))
+                : request.contentMD5(Md5.of(body).base64());
     }
 
-    private static String crc(byte[] body, int length) {
+    private static String crc(Body body) {
         CRC32C crc = new CRC32C();
-        crc.update(body, 0, length);
+        body.forEach(crc::update);
         return Base64.getEncoder()
                 .encodeToString(ByteBuffer.allocate(Integer.BYTES)
                         .putInt((int) crc.getValue())

@@ -33,8 +33,8 @@ final class CrcProbe {
     /** An upload waits this long for the probe of another one, and then uses MD5. */
     private static final long WAIT_SECONDS = 5;
 
-    private static final byte[] RIGHT = {'a'};
-    private static final byte[] WRONG = {'b'};
+    private static final Body RIGHT = Body.of(new byte[] {'a'});
+    private static final Body WRONG = Body.of(new byte[] {'b'});
 
     private final S3Bucket bucket;
 
@@ -96,16 +96,16 @@ final class CrcProbe {
 
     private boolean checksObjects(String name) {
         PutObjectRequest request = BodySum.CRC
-                .addTo(PutObjectRequest.builder().bucket(bucket.bucket()).key(bucket.key(name)), RIGHT, RIGHT.length)
+                .addTo(PutObjectRequest.builder().bucket(bucket.bucket()).key(bucket.key(name)), RIGHT)
                 .build();
-        bucket.client().putObject(request, S3Bucket.body(RIGHT, RIGHT.length));
+        bucket.client().putObject(request, RIGHT.forRequest());
         return refusesWrongBytes(body -> bucket.client().putObject(request, body));
     }
 
     private boolean checksParts(String name) throws IOException {
         String id = UnfinishedUploads.start(bucket, name, null, BodySum.CRC);
         S3Parts upload = new S3Parts(bucket, name, id, BodySum.CRC, Map.of(), () -> {});
-        UploadPartRequest request = upload.request(1, RIGHT, RIGHT.length);
+        UploadPartRequest request = upload.request(1, RIGHT);
         boolean finished = false;
         try {
             // A process that resumes an upload learns its kind of checksum from the list of parts.
@@ -116,7 +116,7 @@ final class CrcProbe {
                                             .uploadId(id))
                                     .checksumAlgorithm()
                             == BodySum.CRC.announced()) {
-                String _ = upload.finish(List.of(upload.send(1, RIGHT, RIGHT.length)), RIGHT.length);
+                String _ = upload.finish(List.of(upload.send(1, RIGHT)), RIGHT.length());
                 finished = true;
             }
             return finished;
@@ -129,7 +129,7 @@ final class CrcProbe {
 
     private static boolean refusesWrongBytes(Consumer<RequestBody> request) {
         try {
-            request.accept(S3Bucket.body(WRONG, WRONG.length));
+            request.accept(WRONG.forRequest());
             return false;
         } catch (SdkException e) {
             return S3Failure.of(e).isWrongChecksum();

@@ -10,10 +10,10 @@ import java.util.HexFormat;
  * accidents, not against attacks.
  */
 record Md5(byte[] bytes) {
-    static Md5 of(byte[] contents, int length) {
+    static Md5 of(Body contents) {
         try {
             MessageDigest digest = MessageDigest.getInstance("MD5");
-            digest.update(contents, 0, length);
+            contents.forEach(digest::update);
             return new Md5(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has MD5", e);

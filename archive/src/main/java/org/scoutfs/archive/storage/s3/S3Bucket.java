@@ -1,6 +1,5 @@
 package org.scoutfs.archive.storage.s3;
 
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Instant;
@@ -9,7 +8,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.RetriedRequests;
 import software.amazon.awssdk.core.ResponseInputStream;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
@@ -79,25 +77,18 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * @param more adds further settings to the request, such as conditions
      * @return the object's ETag
      */
-    String put(String object, byte[] bytes, int length, Consumer<PutObjectRequest.Builder> more) throws IOException {
-        return put(object, bytes, length, BodySum.MD5, more);
+    String put(String object, byte[] bytes, Consumer<PutObjectRequest.Builder> more) throws IOException {
+        return put(object, Body.of(bytes), BodySum.MD5, more);
     }
 
-    String put(String object, byte[] bytes, int length, BodySum sum, Consumer<PutObjectRequest.Builder> more)
-            throws IOException {
+    String put(String object, Body body, BodySum sum, Consumer<PutObjectRequest.Builder> more) throws IOException {
         PutObjectRequest.Builder request =
-                sum.addTo(PutObjectRequest.builder().bucket(bucket()).key(key(object)), bytes, length);
+                sum.addTo(PutObjectRequest.builder().bucket(bucket()).key(key(object)), body);
         more.accept(request);
         PutObjectRequest built = request.build();
         return requests.send(
                 "write " + describe(object),
-                () -> client.putObject(built, body(bytes, length)).eTag());
-    }
-
-    /** Wraps bytes as the body of a request, without copying them. */
-    static RequestBody body(byte[] bytes, int length) {
-        return RequestBody.fromContentProvider(
-                () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream");
+                () -> client.putObject(built, body.forRequest()).eTag());
     }
 
     Contents get(String object) throws IOException {
@@ -118,7 +109,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                     "the answer ended after " + bytes.length + " of " + response.contentLength() + " bytes");
         }
         String digest = response.metadata().get(DIGEST);
-        if (digest != null && !digest.equals(Md5.of(bytes, bytes.length).hex())) {
+        if (digest != null && !digest.equals(Md5.of(Body.of(bytes)).hex())) {
             throw new IOException("the answer was corrupted in transit: its checksum is wrong");
         }
     }

@@ -36,17 +36,17 @@ final class S3Parts {
     }
 
     /** Sends a part, unless the server already has an identical one. Part numbers begin with 1. */
-    CompletedPart send(int number, byte[] part, int length) throws IOException {
+    CompletedPart send(int number, Body part) throws IOException {
         if (number > PartSizes.MAX_PARTS) {
             throw new RejectedObjectException(
                     "object " + name + " has grown beyond the size that its upload was started for");
         }
-        UploadPartRequest request = request(number, part, length);
+        UploadPartRequest request = request(number, part);
         Part same = existingParts.get(number);
         String etag =
-                same != null && same.size() == length && Md5.of(part, length).matchesETag(same.eTag())
+                same != null && same.size() == part.length() && Md5.of(part).matchesETag(same.eTag())
                         ? same.eTag()
-                        : upload(request, part, length);
+                        : upload(request, part);
         return CompletedPart.builder()
                 .partNumber(number)
                 .eTag(etag)
@@ -54,8 +54,8 @@ final class S3Parts {
                 .build();
     }
 
-    UploadPartRequest request(int number, byte[] part, int length) {
-        return sum.addTo(UploadPartRequest.builder(), part, length)
+    UploadPartRequest request(int number, Body part) {
+        return sum.addTo(UploadPartRequest.builder(), part)
                 .bucket(bucket.bucket())
                 .key(bucket.key(name))
                 .uploadId(uploadId)
@@ -63,13 +63,13 @@ final class S3Parts {
                 .build();
     }
 
-    private String upload(UploadPartRequest request, byte[] part, int length) throws IOException {
+    private String upload(UploadPartRequest request, Body part) throws IOException {
         try {
             return bucket.requests()
                     .send(
                             "write part " + request.partNumber() + " of " + bucket.describe(name),
                             () -> bucket.client()
-                                    .uploadPart(request, S3Bucket.body(part, length))
+                                    .uploadPart(request, part.forRequest())
                                     .eTag());
         } catch (RefusedException e) {
             throw explained(e);

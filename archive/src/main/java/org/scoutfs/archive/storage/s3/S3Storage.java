@@ -98,7 +98,7 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public void put(String name, byte[] contents) throws IOException {
-        String _ = bucket.put(name, contents, contents.length, request -> request.storageClass(storageClass(name)));
+        String _ = bucket.put(name, contents, request -> request.storageClass(storageClass(name)));
     }
 
     @Override

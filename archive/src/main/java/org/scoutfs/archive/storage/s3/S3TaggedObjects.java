@@ -80,7 +80,7 @@ final class S3TaggedObjects implements TaggedObjects {
             throws IOException {
         if (!refusesConditions) {
             try {
-                return bucket.put(name, bytes, bytes.length, condition);
+                return bucket.put(name, bytes, condition);
             } catch (RefusedException e) {
                 if (e.isConditionFailed()) {
                     return null;
@@ -91,6 +91,6 @@ final class S3TaggedObjects implements TaggedObjects {
                 refusesConditions = true;
             }
         }
-        return bucket.put(name, bytes, bytes.length, request -> {});
+        return bucket.put(name, bytes, request -> {});
     }
 }

@@ -21,10 +21,11 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * parts in flight as the link allows. An object that fits into one part is sent with a single request at the end.
  */
 final class S3Upload implements ObjectStorage.Upload {
-    /** Most packs and segments are far smaller than they might have become, so the buffer begins small. */
+    /** Most packs and segments are far smaller than they might have become, so the first buffer is small. */
     private static final int MIN_BUFFER = 64 << 10;
 
-    private static final int GROWTH = 16;
+    /** Downloads have buffers of this size, so both directions reuse the same memory. */
+    private static final int MAX_BUFFER = 4 << 20;
 
     private final S3Bucket bucket;
     private final String name;
@@ -34,16 +35,18 @@ final class S3Upload implements ObjectStorage.Upload {
     private final StoreLink link;
     private final int partBytes;
     private final long expectedBytes;
-    private final Deque<Transfer<CompletedPart>> inFlight = new ArrayDeque<>();
+    private final Deque<Sending> inFlight = new ArrayDeque<>();
     private final List<CompletedPart> sent = new ArrayList<>();
     private int startedParts;
     private long startedBytes;
-    private byte[] part;
+    private final List<ByteBuffer> part = new ArrayList<>();
     private int filled;
     private @Nullable S3Parts parts;
     private boolean failed;
     private boolean finished;
     private String checksum = "";
+
+    private record Sending(Body part, Transfer<CompletedPart> transfer) {}
 
     S3Upload(
             S3Bucket bucket,
@@ -62,7 +65,6 @@ final class S3Upload implements ObjectStorage.Upload {
         this.link = link;
         this.partBytes = PartSizes.of(name, expectedBytes);
         this.expectedBytes = expectedBytes;
-        this.part = new byte[MIN_BUFFER];
     }
 
     @Override
@@ -71,22 +73,36 @@ final class S3Upload implements ObjectStorage.Upload {
             if (filled == partBytes) {
                 guarded(this::sendPart);
             }
-            if (filled == part.length) {
-                long wanted =
-                        Math.clamp(expectedBytes, 2L * filled, GROWTH * (long) Math.max(filled, bytes.remaining()));
-                byte[] larger = MemoryBudget.OF_PROCESS.borrow((int) Math.min(wanted, partBytes));
-                System.arraycopy(part, 0, larger, 0, filled);
-                replacePart(larger);
+            if (part.isEmpty() || !part.getLast().hasRemaining()) {
+                addBuffer(bytes.remaining());
             }
-            int count = Math.min(bytes.remaining(), Math.min(part.length, partBytes) - filled);
-            bytes.get(part, filled, count);
+            int count = Math.min(bytes.remaining(), part.getLast().remaining());
+            part.getLast().put(bytes.slice(bytes.position(), count));
+            bytes.position(bytes.position() + count);
             filled += count;
         }
     }
 
-    private void replacePart(byte[] next) {
-        MemoryBudget.OF_PROCESS.giveBack(part);
-        part = next;
+    private void addBuffer(int neededBytes) {
+        long written = startedBytes + filled;
+        long wanted = written + neededBytes <= MIN_BUFFER ? 0 : Math.max(neededBytes, expectedBytes - written);
+        int bytes = Math.min(Math.clamp(wanted, MIN_BUFFER, MAX_BUFFER), partBytes - filled);
+        byte[] buffer = MemoryBudget.OF_PROCESS.borrow(bytes);
+        part.add(ByteBuffer.wrap(buffer, 0, Math.min(buffer.length, partBytes - filled)));
+    }
+
+    /** Returns the collected bytes, and begins the next part. */
+    private Body takePart() {
+        Body full = new Body(List.copyOf(part));
+        part.clear();
+        startedBytes += filled;
+        filled = 0;
+        return full;
+    }
+
+    @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a borrowed array.
+    private static void giveBack(Body sentPart) {
+        sentPart.buffers().forEach(buffer -> MemoryBudget.OF_PROCESS.giveBack(buffer.array()));
     }
 
     @FunctionalInterface
@@ -117,7 +133,7 @@ final class S3Upload implements ObjectStorage.Upload {
      * flight, and as a last resort sends the part on the calling thread.
      */
     private void sendPart(S3Parts upload) throws IOException {
-        while (!inFlight.isEmpty() && inFlight.element().isDone()) {
+        while (!inFlight.isEmpty() && inFlight.element().transfer.isDone()) {
             awaitOldest();
         }
         StoreLink.Slot slot = link.tryTake(partBytes);
@@ -130,32 +146,32 @@ final class S3Upload implements ObjectStorage.Upload {
             return;
         }
         int number = ++startedParts;
-        part = slot.exchange(part);
-        inFlight.add(link.start(slot, own -> {
-            CompletedPart done = upload.send(number, own.buffer(), partBytes);
+        Body full = takePart();
+        inFlight.add(new Sending(full, link.start(slot, own -> {
+            CompletedPart done = upload.send(number, full);
             own.moved(partBytes);
             return done;
-        }));
-        startedBytes += filled;
-        filled = 0;
+        })));
     }
 
     private void sendOnThisThread(S3Parts upload) throws IOException {
-        sent.add(upload.send(++startedParts, part, filled));
-        startedBytes += filled;
-        filled = 0;
+        sent.add(upload.send(++startedParts, new Body(List.copyOf(part))));
+        giveBack(takePart());
     }
 
     private void awaitOldest() throws IOException {
-        try (Transfer<CompletedPart> oldest = inFlight.remove()) {
-            sent.add(oldest.await());
+        Sending oldest = inFlight.remove();
+        try (Transfer<CompletedPart> transfer = oldest.transfer) {
+            sent.add(transfer.await());
         }
+        giveBack(oldest.part);
     }
 
     @Override
     public void finish() throws IOException {
         if (parts == null) {
-            checksum = ETags.normalize(bucket.put(name, part, filled, checksums.sumFor(name, filled), this::setClass));
+            checksum = ETags.normalize(
+                    bucket.put(name, new Body(List.copyOf(part)), checksums.sumFor(name, filled), this::setClass));
         } else {
             guarded(upload -> {
                 sendOnThisThread(upload);
@@ -167,7 +183,7 @@ final class S3Upload implements ObjectStorage.Upload {
             });
         }
         finished = true;
-        replacePart(new byte[0]);
+        giveBack(takePart());
     }
 
     @Override

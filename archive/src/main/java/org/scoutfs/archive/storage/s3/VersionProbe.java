@@ -17,12 +17,12 @@ record VersionProbe(S3Bucket bucket, String name) {
     Protection run() throws IOException {
         byte[] body = {'a'};
         PutObjectRequest request = BodySum.MD5
-                .addTo(PutObjectRequest.builder().bucket(bucket.bucket()).key(bucket.key(name)), body, body.length)
+                .addTo(PutObjectRequest.builder().bucket(bucket.bucket()).key(bucket.key(name)), Body.of(body))
                 .build();
         String version = bucket.requests()
                 .send(
                         "write " + bucket.describe(name),
-                        () -> bucket.client().putObject(request, S3Bucket.body(body, body.length)))
+                        () -> bucket.client().putObject(request, Body.of(body).forRequest()))
                 .versionId();
         if (version == null || version.equals("null")) {
             hide();

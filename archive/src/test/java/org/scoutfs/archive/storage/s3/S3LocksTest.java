@@ -42,7 +42,7 @@ class S3LocksTest extends S3Fixture {
             return false;
         }
         byte[] there = Files.exists(lock) ? Files.readAllBytes(lock) : new byte[0];
-        return expected.isEmpty() || Md5.of(there, there.length).matchesETag(expected);
+        return expected.isEmpty() || Md5.of(Body.of(there)).matchesETag(expected);
     }
 
     /** Returns the lock of a process on another host. */

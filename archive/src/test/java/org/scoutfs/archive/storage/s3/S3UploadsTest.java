@@ -298,7 +298,7 @@ class S3UploadsTest extends S3Fixture {
             Files.setAttribute(
                     file,
                     "user:user.content-md5",
-                    ByteBuffer.wrap(Md5.of(new byte[0], 0).bytes()));
+                    ByteBuffer.wrap(Md5.of(Body.of(new byte[0])).bytes()));
         }
         try (ObjectStorage storage = client.open(store)) {
             List<String> names = new ArrayList<>();

@@ -457,6 +457,7 @@ public final class RecallQueue {
             if (queued.first && queued.priority == Priority.PROGRAM) {
                 queued.listener.starting(files.getFirst().ino(), queued.uid);
             }
+            job.yieldOnlyIf(() -> isContended(now.lane));
             RecallResult result =
                     (queued.priority == Priority.AHEAD ? aheadRecaller : recaller).stageSlice(queued.piece);
             measure(now, result instanceof RecallResult.Staged && job.hasRead());
@@ -468,6 +469,16 @@ public final class RecallQueue {
             }
         } catch (FsException | IOException e) {
             end(queued, files, new RecallResult.Later(e));
+        }
+    }
+
+    /** Whether any piece waits to run, or a lane has to give way to programs. */
+    private boolean isContended(Lane lane) {
+        lock.lock();
+        try {
+            return !waiting.isEmpty() || running.getOrDefault(lane, 0) > capacity(lane);
+        } finally {
+            lock.unlock();
         }
     }
 

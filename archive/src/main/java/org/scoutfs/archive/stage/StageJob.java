@@ -82,6 +82,7 @@ final class StageJob {
     private volatile long wantedByte;
     private volatile boolean wanted;
     private long sliceParts = MIN_SLICE_PARTS;
+    private BooleanSupplier othersWait = () -> true;
     private @Nullable StagePlan plan;
     /** The data version that the offline blocks had when {@code plan} was made. */
     private long plannedVersion;
@@ -144,6 +145,11 @@ final class StageJob {
     /** Whether a program on this host or on another one waits for the file. */
     boolean isAwaited() {
         return recall || windowParts >= 0;
+    }
+
+    /** Lets each slice go on while no other file waits for its turn, so that its transfers do not run dry. */
+    void yieldOnlyIf(BooleanSupplier othersWait) {
+        this.othersWait = othersWait;
     }
 
     /** Notes that a program waits for this offset, so that it is staged next. */
@@ -247,6 +253,13 @@ final class StageJob {
         long limit = inWindow ? Math.min(windowParts, sliceParts) : partial ? READ_AHEAD_PARTS : sliceParts;
         long startNanos = clock.nanoTime();
         for (int i = 0; i < limit; i++) {
+            // A recall whose rest no longer fits ends its slice, so that the next one stages only what is awaited.
+            if (i > 0
+                    && !partial
+                    && !othersWait.getAsBoolean()
+                    && (!recall || space.hasRoom(2 * Math.max(0, needed - i * PART), Claim.AHEAD))) {
+                limit = Math.min(MAX_SLICE_PARTS, i + sliceParts);
+            }
             long offset = wantedByte;
             wantedByte = -1;
             StagePlan.Parts next = parts.next(offset);

@@ -117,6 +117,16 @@ class DistantStoreTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeFileEndsItsTurnOnlyIfAnotherWaits(boolean othersWait) throws Exception {
+        f.run(() -> {
+            StageJob job = new StageJob(f.staging, f.released(1, 33 * PART).getFirst(), StageJob.WHOLE);
+            job.yieldOnlyIf(() -> othersWait);
+            assertThat(job.stageSlice()).isEqualTo(othersWait ? StageJob.Outcome.AGAIN : StageJob.Outcome.DONE);
+        });
+    }
+
     @Test
     void manyFilesAreInFlightTogether() throws Exception {
         f.run(() -> {

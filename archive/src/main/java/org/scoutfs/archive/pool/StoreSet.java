@@ -23,6 +23,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.BorrowedContents;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.SharedSums;
@@ -513,6 +514,16 @@ public final class StoreSet implements AutoCloseable {
      */
     public Map<Long, SmallObjects.Contents> readSmall(Map<Long, List<Copy>> files) {
         Map<Long, SmallObjects.Contents> read = new HashMap<>();
+        readSmall(
+                files,
+                group -> group.copies()
+                        .forEach(one -> read.put(one.location().name().ino(), one)));
+        return read;
+    }
+
+    /** Reads small files like {@link #readSmall(Map)}, and lends each group of them to a visitor on this thread. */
+    public <E extends Exception> void readSmall(Map<Long, List<Copy>> files, BorrowedContents.Visitor<E> visitor)
+            throws E {
         Map<Long, List<Copy>> left = new LinkedHashMap<>(files);
         for (ArchiveStore store : bestFirst(stores)) {
             List<CopyLocation> locations = left.values().stream()
@@ -526,9 +537,10 @@ public final class StoreSet implements AutoCloseable {
                         .toList();
                 boolean hasOthers = inos.stream().allMatch(ino -> hasOtherCopy(files.get(ino), store));
                 long start = host.clock().nanoTime();
+                BorrowedContents read;
                 try {
-                    call(store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, true, () -> group.readWarm(store))
-                            .forEach(one -> read.put(one.location().name().ino(), one));
+                    read = call(
+                            store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, true, () -> group.borrow(store));
                 } catch (ColdObjectException e) {
                     continue;
                 } catch (IOException e) {
@@ -536,9 +548,11 @@ public final class StoreSet implements AutoCloseable {
                 }
                 health(store).recordRead(host.clock().nanoTime() - start);
                 inos.forEach(left::remove);
+                try (read) {
+                    visitor.visit(read);
+                }
             }
         }
-        return read;
     }
 
     private boolean hasOtherCopy(@Nullable List<Copy> copies, ArchiveStore than) {

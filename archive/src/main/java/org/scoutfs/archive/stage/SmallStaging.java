@@ -2,16 +2,20 @@ package org.scoutfs.archive.stage;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -79,14 +83,15 @@ public final class SmallStaging {
         Map<Long, List<Copy>> copies = new LinkedHashMap<>();
         batch.forEach(file -> copies.put(file.ino(), file.copies()));
         long seconds = staging.clock.wallTime().seconds();
-        Map<Long, SmallObjects.Contents> read = staging.stores().readSmall(copies);
-        for (OfflineFile file : batch) {
-            SmallObjects.Contents contents = read.get(file.ino());
-            file.copies().stream()
-                    .filter(copy -> contents != null && copy.location().equals(contents.location()))
-                    .forEach(copy -> copy.store().staged().add(copy.location(), 0, seconds));
-        }
-        return stage(batch, read);
+        Set<Long> done = new HashSet<>();
+        staging.stores()
+                .readSmall(
+                        copies,
+                        read -> done.addAll(stage(
+                                batch,
+                                read.byLocation(),
+                                copy -> copy.store().staged().add(copy.location(), 0, seconds))));
+        return batch.stream().filter(file -> !done.contains(file.ino())).toList();
     }
 
     /**
@@ -94,15 +99,30 @@ public final class SmallStaging {
      * offline.
      */
     public List<OfflineFile> stage(List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read) throws FsException {
+        Map<CopyLocation, MemorySegment> contents = new HashMap<>();
+        read.values().forEach(one -> contents.put(one.location(), MemorySegment.ofArray(one.bytes())));
+        Set<Long> done = stage(batch, contents, _ -> {});
+        return batch.stream().filter(file -> !done.contains(file.ino())).toList();
+    }
+
+    /** Stages those files of a batch of which a copy was read, and returns the ones that are online now. */
+    private Set<Long> stage(List<OfflineFile> batch, Map<CopyLocation, MemorySegment> read, Consumer<Copy> onRead)
+            throws FsException {
         Set<Long> done = new HashSet<>();
+        List<Copy> sources = new ArrayList<>();
         List<StagedFile> call = new ArrayList<>();
         long callBytes = 0;
         for (OfflineFile file : batch) {
-            SmallObjects.Contents contents = read.get(file.ino());
+            Copy source = sourceOf(file, read.keySet());
+            if (source == null) {
+                continue;
+            }
+            onRead.accept(source);
+            MemorySegment contents = Objects.requireNonNull(read.get(source.location()));
             // A file of only zeros is left to its job, which makes it a hole.
-            if (contents != null && !StoredObject.isZero(MemorySegment.ofArray(contents.bytes()))) {
-                call.add(new StagedFile(
-                        file.ino(), contents.location().name().version(), MemorySegment.ofArray(contents.bytes())));
+            if (!StoredObject.isZero(contents)) {
+                sources.add(source);
+                call.add(new StagedFile(file.ino(), source.location().name().version(), contents));
                 callBytes += file.bytes();
             }
             if (call.size() == CALL_FILES || callBytes >= CALL_BYTES) {
@@ -112,15 +132,18 @@ public final class SmallStaging {
             }
         }
         done.addAll(write(call));
-        staging.markRecalled(batch.stream()
-                .filter(file -> done.contains(file.ino()))
-                .flatMap(file -> file.copies().stream()
-                        .filter(copy -> copy.location()
-                                .equals(Objects.requireNonNull(read.get(file.ino()))
-                                        .location()))
-                        .limit(1))
-                .toList());
-        return batch.stream().filter(file -> !done.contains(file.ino())).toList();
+        sources.removeIf(source -> !done.contains(source.location().name().ino()));
+        staging.markRecalled(sources);
+        return done;
+    }
+
+    private static @Nullable Copy sourceOf(OfflineFile file, Set<CopyLocation> read) {
+        for (Copy copy : file.copies()) {
+            if (read.contains(copy.location())) {
+                return copy;
+            }
+        }
+        return null;
     }
 
     private Set<Long> write(List<StagedFile> files) throws FsException {

@@ -2,21 +2,19 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.transfer.MemoryBudget;
 
 /**
  * A group of objects that are neighbours in a pack, and are read with one request. This class handles only the simple
@@ -107,33 +105,45 @@ public record SmallObjects(List<CopyLocation> locations) {
      * @throws ColdObjectException if the pack is cold; no restore is ordered
      */
     public List<Contents> readWarm(ArchiveStore store) throws IOException {
+        try (BorrowedContents read = borrow(store)) {
+            return read.copies();
+        }
+    }
+
+    /** Reads the objects like {@link #readWarm}, but leaves them in the buffers into which they were read. */
+    public BorrowedContents borrow(ArchiveStore store) throws IOException {
         try {
             return readMoved(store);
         } catch (ColdObjectException e) {
             throw e;
         } catch (ObjectException e) {
-            return List.of();
+            return new BorrowedContents();
         } catch (IOException e) {
             store.checkPresent();
-            return List.of();
+            return new BorrowedContents();
         }
     }
 
-    private List<Contents> readMoved(ArchiveStore store) throws IOException {
-        List<Contents> sound = new ArrayList<>();
+    private BorrowedContents readMoved(ArchiveStore store) throws IOException {
+        BorrowedContents sound = new BorrowedContents();
         List<MovedObjects.Located> _ = store.moved().follow(locations, together -> {
             Map<CopyLocation, CopyLocation> named = new HashMap<>();
             together.forEach(one -> named.put(one.now(), one.named()));
-            Map<CopyLocation, byte[]> read;
             try {
-                read = readSound(store.storage(), named.keySet(), false);
+                for (SmallObjects group : group(named.keySet())) {
+                    group.readSound(
+                            store.storage(),
+                            sound,
+                            (now, stored) -> sound.add(
+                                    Objects.requireNonNull(named.get(now)),
+                                    stored.asSlice(0, stored.byteSize() - TABLE_BYTES)));
+                }
             } catch (NoSuchFileException e) {
                 return false;
             }
-            read.forEach((now, copy) -> sound.add(new Contents(Objects.requireNonNull(named.get(now)), copy)));
             return true;
         });
-        if (sound.size() < locations.size()) {
+        if (sound.byLocation().size() < locations.size()) {
             store.moved().dropCache();
         }
         return sound;
@@ -148,11 +158,11 @@ public record SmallObjects(List<CopyLocation> locations) {
             throws IOException {
         Map<CopyLocation, byte[]> sound = new HashMap<>();
         try {
-            sound.putAll(readSound(storage, locations, true));
+            sound.putAll(readStored(storage, locations));
         } catch (DamagedObjectException e) {
             // An encrypted pack also fails for damage between the wanted objects.
             for (CopyLocation location : locations) {
-                sound.putAll(readSound(storage, List.of(location), true));
+                sound.putAll(readStored(storage, List.of(location)));
             }
         }
         List<PackWriter.Encoded> all = new ArrayList<>();
@@ -167,27 +177,34 @@ public record SmallObjects(List<CopyLocation> locations) {
         return all;
     }
 
-    /** Returns the contents of the objects that match their names, with or without the table that follows each. */
-    private static Map<CopyLocation, byte[]> readSound(
-            ObjectStorage storage, Collection<CopyLocation> locations, boolean withTables) throws IOException {
-        Map<CopyLocation, byte[]> sound = new LinkedHashMap<>();
+    /** Returns the objects that match their names, with the table that follows each. */
+    private static Map<CopyLocation, byte[]> readStored(ObjectStorage storage, List<CopyLocation> locations)
+            throws IOException {
+        Map<CopyLocation, byte[]> sound = new HashMap<>();
         for (SmallObjects group : group(locations)) {
-            long start = part(group.locations.getFirst()).offset();
-            byte[] all = MemoryBudget.OF_PROCESS.borrow((int) group.bytes());
-            storage.read(
-                    group.locations.getFirst().object(),
-                    start,
-                    ByteBuffer.wrap(all).slice(0, (int) group.bytes()));
-            for (CopyLocation location : group.locations) {
-                int from = (int) (part(location).offset() - start);
-                int to = (int) (end(location) - start);
-                if (isSound(location.name(), MemorySegment.ofArray(all).asSlice(from, to - from))) {
-                    sound.put(location, Arrays.copyOfRange(all, from, withTables ? to : to - TABLE_BYTES));
-                }
+            try (BorrowedContents memory = new BorrowedContents()) {
+                group.readSound(
+                        storage,
+                        memory,
+                        (location, stored) -> sound.put(location, stored.toArray(ValueLayout.JAVA_BYTE)));
             }
-            MemoryBudget.OF_PROCESS.giveBack(all);
         }
         return sound;
+    }
+
+    /** Reads this group with one request, and passes on the stored bytes of the objects that match their names. */
+    private void readSound(
+            ObjectStorage storage, BorrowedContents memory, BiConsumer<CopyLocation, MemorySegment> sound)
+            throws IOException {
+        long start = part(locations.getFirst()).offset();
+        MemorySegment all = memory.read(storage, locations.getFirst().object(), start, (int) bytes());
+        for (CopyLocation location : locations) {
+            MemorySegment stored =
+                    all.asSlice(part(location).offset() - start, part(location).bytes());
+            if (isSound(location.name(), stored)) {
+                sound.accept(location, stored);
+            }
+        }
     }
 
     /** Whether these stored bytes are the object with this name. */

@@ -18,6 +18,8 @@ import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.FileRun;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.UnloadedException;
@@ -25,6 +27,7 @@ import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
@@ -197,6 +200,7 @@ public final class BulkStage implements AutoCloseable {
                     + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
         }
         for (OfflineFile file : offline) {
+            boolean _ = staging.marks.forget(file.ino());
             Named one = Objects.requireNonNull(named.get(file.ino()));
             if (!handleResult(one, Objects.requireNonNull(results.get(file.ino())))) {
                 named.remove(file.ino());
@@ -214,16 +218,33 @@ public final class BulkStage implements AutoCloseable {
         List<Future<List<OfflineFile>>> reading = new ArrayList<>();
         for (int from = 0; from < inos.size(); from += FACTS) {
             List<Long> some = inos.subList(from, Math.min(inos.size(), from + FACTS));
-            reading.add(threads.submit(() -> staging.files().facts(some, (ino, _) -> unreadable.add(ino)).stream()
-                    .filter(OfflineFile::isOffline)
-                    .map(staging::offline)
-                    .toList()));
+            reading.add(threads.submit(() -> plan(some, (ino, _) -> unreadable.add(ino))));
         }
         List<OfflineFile> offline = new ArrayList<>();
         for (Future<List<OfflineFile>> some : reading) {
             offline.addAll(Tasks.await(some));
         }
         unreadable.forEach(ino -> offline.add(OfflineFile.unknown(ino)));
+        return offline;
+    }
+
+    private List<OfflineFile> plan(List<Long> inos, VolumeIndexes.Failed unreadable) throws FsException {
+        RuleBook book = staging.files().book();
+        if (book == null) {
+            return staging.files().facts(inos, unreadable).stream()
+                    .filter(OfflineFile::isOffline)
+                    .map(staging::offline)
+                    .toList();
+        }
+        List<OfflineFile> offline = new ArrayList<>();
+        for (RuledFile file : book.find(inos, unreadable).inodes()) {
+            if (OfflineFile.isOffline(file.facts())) {
+                offline.add(staging.offline(file.facts()));
+                if (offline.getLast().simple()) {
+                    staging.marks.plan(file);
+                }
+            }
+        }
         return offline;
     }
 

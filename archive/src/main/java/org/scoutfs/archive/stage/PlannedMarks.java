@@ -15,8 +15,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 
 /**
- * Ends the stage requests of small files in the call that stages them. This optimization saves each file one change and
- * one read of its facts ({@code bench/run transfers small}). Thread-safe.
+ * Updates the marks of small files, and ends their stage requests, in the call that stages them. This optimization
+ * saves each file one change and one read of its facts ({@code bench/run transfers small}). Thread-safe.
  *
  * <p>The mount changes the marks after the contents, so a crash that loses the contents leaves the request. The next
  * pass through the index ends a request that has stayed, and the review corrects the marks of a file that has changed
@@ -32,7 +32,7 @@ final class PlannedMarks {
         this.context = context;
     }
 
-    /** Plans the marks of a requested file that is small and wholly offline. {@link #forget} must follow. */
+    /** Plans the marks of a file that is small and wholly offline. {@link #forget} must follow. */
     void plan(RuledFile file) {
         FileFacts facts = file.facts();
         if (facts.attribute(LoadRequests.AWAITED_BYTE) == null) {

@@ -135,4 +135,20 @@ class PlannedMarksTest {
             assertThat(f.online(inos)).isEqualTo(inos);
         });
     }
+
+    @Test
+    void theReviewFindsNothingToChangeAfterACommandHasStaged() throws Exception {
+        f.run(() -> {
+            long ino = requested(1).getFirst();
+            try (BulkStage stage = new BulkStage(f.staging.context(), false)) {
+                stage.add(ino, null);
+                assertThat(stage.finish()).isZero();
+            }
+            FileFacts staged = f.facts(ino);
+            review();
+
+            assertThat(f.facts(ino)).isEqualTo(staged);
+            assertThat(f.online(List.of(ino))).containsExactly(ino);
+        });
+    }
 }

@@ -339,7 +339,7 @@ final class CatalogWork implements AutoCloseable {
                 throw new IOException("this agent has lost the lock of the store since it read the changes");
             }
         });
-        return new Catalog(guarded, clock, host.random()::nextLong);
+        return Catalog.forWriting(guarded, host);
     }
 
     private void closeKeeper() {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -22,6 +23,7 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 
 /**
@@ -56,14 +58,29 @@ public final class Catalog {
      * @param ids returns random ids for new segments
      */
     public Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids) {
-        this(storage, clock, ids, null);
+        this(storage, clock, ids, null, Runnable::run);
     }
 
-    private Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids, @Nullable StateListing remembered) {
+    /** Opens a catalog for a writer of large segments, which other threads then compress. */
+    public static Catalog forWriting(ObjectStorage storage, Host host) {
+        return new Catalog(
+                storage,
+                host.clock(),
+                host.random()::nextLong,
+                null,
+                block -> host.threads().platform("archive-compress", block));
+    }
+
+    private Catalog(
+            ObjectStorage storage,
+            HostClock clock,
+            LongSupplier ids,
+            @Nullable StateListing remembered,
+            Executor compressor) {
         this.remembered = remembered;
         this.storage = storage;
         this.clock = clock;
-        this.segments = new StoredSegments(storage, ids);
+        this.segments = new StoredSegments(storage, ids, compressor);
         this.states = new StoredStates(storage, remembered);
         this.merger = new CatalogMerger(segments, states);
     }
@@ -73,7 +90,7 @@ public final class Catalog {
      * {@link #forgetStates}.
      */
     public static Catalog remembering(ObjectStorage storage, HostClock clock) {
-        return new Catalog(storage, clock, new SecureRandom()::nextLong, new StateListing(storage));
+        return new Catalog(storage, clock, new SecureRandom()::nextLong, new StateListing(storage), Runnable::run);
     }
 
     /** Makes the next call list all states again. Call it when a state cannot be read. */

@@ -42,11 +42,11 @@ final class PackedBlock {
     private PackedBlock() {}
 
     /**
-     * Encodes records as a block.
+     * Encodes records as a block that still needs its {@linkplain #seal checksum}.
      *
      * @param effort the compression level of {@link Deflater}; 0 does not compress
      */
-    static byte[] pack(List<CatalogRecord> records, int level, int effort, long segment, long position) {
+    static byte[] pack(List<CatalogRecord> records, int level, int effort) {
         byte[] unpacked = RecordBytes.encode(records, effort != 0);
         byte[] block = new byte[HEADER + unpacked.length];
         int length = effort == 0 ? 0 : deflate(unpacked, block, effort);
@@ -59,8 +59,12 @@ final class PackedBlock {
         Le.put32(header, LENGTH, length);
         Le.put32(header, UNPACKED, unpacked.length);
         Le.put8(header, LEVEL, level);
-        Le.put32(header, 0, checksum(ByteBuffer.wrap(block), segment, position));
         return block;
+    }
+
+    /** Gives a block the checksum for its place. */
+    static void seal(byte[] block, long segment, long position) {
+        Le.put32(MemorySegment.ofArray(block), 0, checksum(ByteBuffer.wrap(block), segment, position));
     }
 
     /** Compresses the body of a block. Returns its new length, or 0 if compression would not make it shorter. */

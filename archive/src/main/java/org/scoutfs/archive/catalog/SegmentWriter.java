@@ -5,13 +5,16 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.format.Le;
 
 /**
  * Writes sorted records as a segment. Each block of records gets an entry in a block of level 1, each full block of
- * level 1 an entry in a block of level 2, and so on. So the writer keeps one block per level in memory. Not
- * thread-safe.
+ * level 1 an entry in a block of level 2, and so on. So the writer keeps one block per level in memory, and the one
+ * that is being compressed. Not thread-safe.
  */
 final class SegmentWriter {
     /** The size limit of a block before compression. */
@@ -31,6 +34,8 @@ final class SegmentWriter {
     private final int effort;
     private final int blockBytes;
     private final List<Level> levels = new ArrayList<>();
+    private final Executor compressor;
+    private @Nullable CompletableFuture<Packed> packing;
     private long position;
     private long records;
     private long unpacked;
@@ -38,7 +43,17 @@ final class SegmentWriter {
     private static final class Level {
         private List<CatalogRecord> records = new ArrayList<>();
         private long bytes;
+
+        List<CatalogRecord> take() {
+            List<CatalogRecord> taken = records;
+            records = new ArrayList<>();
+            bytes = 0;
+            return taken;
+        }
     }
+
+    @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
+    private record Packed(CatalogRecord first, byte[] block) {}
 
     /**
      * Creates a writer with the default block size.
@@ -46,10 +61,12 @@ final class SegmentWriter {
      * @param effort the compression level of {@link java.util.zip.Deflater}; 0 does not compress
      */
     SegmentWriter(Sink sink, long id, int effort) {
-        this(sink, id, effort, BLOCK_BYTES);
+        this(sink, id, effort, BLOCK_BYTES, Runnable::run);
     }
 
-    SegmentWriter(Sink sink, long id, int effort, int blockBytes) {
+    /** @param compressor compresses each full block of records while the caller adds those of the next one */
+    SegmentWriter(Sink sink, long id, int effort, int blockBytes, Executor compressor) {
+        this.compressor = compressor;
         this.sink = sink;
         this.id = id;
         this.effort = effort;
@@ -82,29 +99,49 @@ final class SegmentWriter {
         }
         Level to = levels.get(level);
         if (to.bytes > 0 && to.bytes + size(record) > blockBytes) {
-            add(level + 1, write(level));
+            if (level == 0) {
+                writePacking();
+                List<CatalogRecord> full = to.take();
+                packing = CompletableFuture.supplyAsync(() -> pack(full, 0), compressor);
+            } else {
+                add(level + 1, write(level));
+            }
         }
         to.records.add(record);
         to.bytes += size(record);
     }
 
-    /** Writes the current block of a level. Returns its entry for the level above, which has the block's first key. */
+    private Packed pack(List<CatalogRecord> full, int level) {
+        return new Packed(full.getFirst(), PackedBlock.pack(full, level, effort));
+    }
+
+    private void writePacking() throws IOException {
+        if (packing != null) {
+            add(1, write(packing.join()));
+            packing = null;
+        }
+    }
+
     private CatalogRecord write(int level) throws IOException {
-        Level from = levels.get(level);
-        byte[] block = PackedBlock.pack(from.records, level, effort, id, position);
+        return write(pack(levels.get(level).take(), level));
+    }
+
+    /** Writes a block. Returns its entry for the level above, which has the block's first key. */
+    private CatalogRecord write(Packed packed) throws IOException {
+        byte[] block = packed.block;
+        PackedBlock.seal(block, id, position);
         sink.write(ByteBuffer.wrap(block));
         byte[] place = new byte[EXTENT_BYTES];
         Le.put64(MemorySegment.ofArray(place), 0, position);
         Le.put32(MemorySegment.ofArray(place), Long.BYTES, block.length);
         position += block.length;
-        CatalogRecord first = from.records.getFirst();
-        from.records = new ArrayList<>();
-        from.bytes = 0;
+        CatalogRecord first = packed.first;
         return new CatalogRecord(first.ino(), first.kind(), first.part(), place);
     }
 
     /** Writes the remaining blocks and the trailer. At least one record must have been added. */
     Segment finish() throws IOException {
+        writePacking();
         CatalogRecord root = write(0);
         for (int level = 1; level < levels.size(); level++) {
             add(level, root);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ final class StoredSegments {
 
     private final ObjectStorage storage;
     private final LongSupplier ids;
+    private final Executor compressor;
     private final AtomicLong written = new AtomicLong();
 
     /**
@@ -25,7 +27,8 @@ final class StoredSegments {
      *
      * @param ids returns random ids for new segments
      */
-    StoredSegments(ObjectStorage storage, LongSupplier ids) {
+    StoredSegments(ObjectStorage storage, LongSupplier ids, Executor compressor) {
+        this.compressor = compressor;
         this.storage = storage;
         this.ids = ids;
     }
@@ -41,7 +44,7 @@ final class StoredSegments {
         long id = ids.getAsLong();
         String name = new Segment(id, 0, 0, 0).name();
         try (ObjectStorage.Upload upload = storage.create(name, SegmentWriter.maxBytes(unpacked))) {
-            SegmentWriter writer = new SegmentWriter(upload::write, id, EFFORT);
+            SegmentWriter writer = new SegmentWriter(upload::write, id, EFFORT, SegmentWriter.BLOCK_BYTES, compressor);
             records.forEach(writer::add);
             if (writer.isEmpty()) {
                 return null;

@@ -80,7 +80,11 @@ class SegmentTest {
         TreeMap<CatalogRecord, String> records = records(random, count);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         SegmentWriter writer = new SegmentWriter(
-                bytes -> out.write(bytes.array(), bytes.arrayOffset(), bytes.remaining()), seed, effort, blockBytes);
+                bytes -> out.write(bytes.array(), bytes.arrayOffset(), bytes.remaining()),
+                seed,
+                effort,
+                blockBytes,
+                seed % 2 == 0 ? Runnable::run : Thread::startVirtualThread);
         for (CatalogRecord record : records.keySet()) {
             writer.add(record);
         }

@@ -5,11 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -32,6 +34,9 @@ final class SingleRun {
 
     /** The stores that have failed in this run, with the reasons. The run continues with the other stores. */
     private final Map<StoreTasks, IOException> down = new LinkedHashMap<>();
+
+    /** The number of files that have failed in the last pass for each store. */
+    private final Map<StoreTasks, Long> left = new ConcurrentHashMap<>();
 
     private boolean complete = true;
 
@@ -63,8 +68,10 @@ final class SingleRun {
         for (StoreTasks store : all) {
             step(List.of(store), this::takeOver);
         }
+        boolean due;
         try {
-            archiveIntoAll();
+            copyIntoAll();
+            due = saveStatesAndReview(releases);
         } catch (IOException e) {
             if (mayRelease.getAsBoolean()) {
                 releaseAfter(e, releases);
@@ -74,9 +81,10 @@ final class SingleRun {
         if (releases.needsReview()) {
             complete &= awaitIndex(all.getFirst());
         }
-        if (releases.review()) {
+        if (releases.review() || due) {
             // Archive again: the rules have changed, or files were moved to where other rules apply.
-            archiveIntoAll();
+            copyIntoAll();
+            saveStates();
             complete &= awaitIndex(all.getFirst());
             releases.review();
         }
@@ -119,12 +127,7 @@ final class SingleRun {
         return true;
     }
 
-    /**
-     * Copies the files into all stores, and only then updates the catalogs, so that each catalog has the records of all
-     * stores.
-     */
-    private void archiveIntoAll() throws FsException, IOException, InterruptedException {
-        Map<StoreTasks, Long> left = new ConcurrentHashMap<>();
+    private void copyIntoAll() throws FsException, InterruptedException {
         step(all, store -> {
             boolean indexed = awaitIndex(store);
             if (devices.has(store.store()) && options.catalogMs() > 0) {
@@ -135,6 +138,29 @@ final class SingleRun {
             left.put(store, store.pass(true));
             return indexed;
         });
+    }
+
+    /**
+     * Reviews the marks of files while the catalogs are updated, as a running agent does.
+     *
+     * @return whether the review found files that now have to be copied into a store
+     */
+    private boolean saveStatesAndReview(ReleaseWork releases) throws FsException, IOException, InterruptedException {
+        boolean allUp = down.isEmpty();
+        FutureTask<Boolean> review = new FutureTask<>(() -> allUp && releases.review());
+        threads.start("archive-review", review::run);
+        try {
+            saveStates();
+        } catch (IOException e) {
+            // The caller goes on to release files.
+            boolean _ = Tasks.await(review);
+            throw e;
+        }
+        return Tasks.await(review);
+    }
+
+    /** Updates the catalogs. This follows the copies into all stores, so that each catalog has all their records. */
+    private void saveStates() throws FsException, IOException, InterruptedException {
         step(all, store -> {
             boolean current = options.catalogMs() == 0
                     || store.catalog().addState(() -> left.put(store, store.pass(true)), threads::isEnding);

@@ -5,33 +5,35 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.TextRange;
 import org.scoutfs.format.Timespec;
 
 /** Parses the text of an {@link ArchiveRecord} in one pass. Of several words with one key, the last counts. */
 final class RecordWords {
-    private String version = "";
-    private String store = "";
-    private String object = "";
-    private String size = "";
-    private String mtime = "";
-    private String archived = "";
-    private String in = "";
-    private String sha256 = "";
-    private String earlier = "";
+    private static final TextRange MISSING = new TextRange("");
+
+    private TextRange version = MISSING;
+    private TextRange store = MISSING;
+    private TextRange object = MISSING;
+    private TextRange size = MISSING;
+    private TextRange mtime = MISSING;
+    private TextRange archived = MISSING;
+    private TextRange in = MISSING;
+    private TextRange sha256 = MISSING;
+    private TextRange earlier = MISSING;
 
     private RecordWords(String text) {
-        for (int from = 0; from < text.length(); ) {
-            int blank = text.indexOf(' ', from);
-            int end = blank < 0 ? text.length() : blank;
-            int equals = text.indexOf('=', from, end);
-            if (equals >= 0) {
-                set(text.substring(from, equals), text.substring(equals + 1, end));
+        for (TextRange rest = new TextRange(text); rest.length() > 0; ) {
+            TextRange word = rest.before(' ');
+            TextRange key = word.before('=');
+            if (key.length() < word.length()) {
+                set(key.toString(), word.after(key));
             }
-            from = end + 1;
+            rest = rest.after(word);
         }
     }
 
-    private void set(String key, String value) {
+    private void set(String key, TextRange value) {
         switch (key) {
             case "v" -> version = value;
             case "store" -> store = value;
@@ -52,25 +54,27 @@ final class RecordWords {
     static @Nullable ArchiveRecord parse(String text, LongPredicate stores) {
         try {
             return new RecordWords(text).toRecord(stores);
-        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | ArithmeticException e) {
             return null;
         }
     }
 
     private @Nullable ArchiveRecord toRecord(LongPredicate stores) {
-        long id = HexFormat.fromHexDigitsToLong(store);
-        ObjectName name = stores.test(id) && version.equals("1") ? ObjectName.parse(object) : null;
+        long id = HexFormat.fromHexDigitsToLong(store.toString());
+        ObjectName name = stores.test(id) && version.toString().equals("1") ? ObjectName.of(object) : null;
         if (name == null) {
             return null;
         }
-        String[] time = mtime.split("\\.", -1);
+        TextRange seconds = mtime.before('.');
         return new ArchiveRecord(
                 id,
-                new CopyLocation(name, in.isEmpty() ? null : CopyLocation.Part.parse(in)),
-                Long.parseLong(size),
-                new Timespec(Long.parseLong(time[0]), Integer.parseInt(time[1])),
-                Long.parseLong(archived),
-                sha256,
-                earlier);
+                new CopyLocation(name, CopyLocation.Part.of(in)),
+                size.toLong(),
+                new Timespec(
+                        seconds.toLong(),
+                        Math.toIntExact(mtime.after(seconds).before('.').toLong())),
+                archived.toLong(),
+                sha256.toString(),
+                earlier.toString());
     }
 }

@@ -38,33 +38,27 @@ public record CopyLocation(ObjectName name, @Nullable Part in) {
      * @param object the name of the storage object
      */
     public record Part(String object, long offset, long bytes) {
-        private static final int MAX_DIGITS = 18;
+
         private static final Alphabet IN_NAMES =
                 new Alphabet("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_./=-");
 
         /** Parses {@code NAME@OFFSET+BYTES}. Returns null if the text does not have that form. */
         public static @Nullable Part parse(String text) {
-            int at = text.indexOf('@');
-            int plus = text.indexOf('+');
-            String name = text.substring(0, Math.max(0, at));
-            return at > 0
-                            && IN_NAMES.containsAll(name)
-                            && isNumber(text, at + 1, plus)
-                            && isNumber(text, plus + 1, text.length())
-                    ? new Part(
-                            name,
-                            Long.parseLong(text, at + 1, plus, 10),
-                            Long.parseLong(text, plus + 1, text.length(), 10))
+            return of(new TextRange(text));
+        }
+
+        /** Parses a part of a text, like {@link #parse}. */
+        public static @Nullable Part of(TextRange text) {
+            TextRange name = text.before('@');
+            TextRange offset = text.after(name).before('+');
+            TextRange bytes = text.after(offset);
+            return name.consistsOf(IN_NAMES) && isNumber(offset) && isNumber(bytes)
+                    ? new Part(name.toString(), offset.toLong(), bytes.toLong())
                     : null;
         }
 
-        private static boolean isNumber(String text, int from, int end) {
-            for (int i = from; i < end; i++) {
-                if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-                    return false;
-                }
-            }
-            return end > from && end - from <= MAX_DIGITS;
+        private static boolean isNumber(TextRange text) {
+            return text.length() <= TextRange.SAFE_DIGITS && text.consistsOf(Alphabet.DIGITS);
         }
 
         public boolean isInPack() {

@@ -18,38 +18,34 @@ public record ObjectName(long ino, long version, String digest) {
 
     /** Parses {@code INO.VERSION.DIGEST}. Returns null if the text does not have that form. */
     public static @Nullable ObjectName parse(String text) {
-        int version = text.indexOf('.') + 1;
-        int digest = text.length() - 2 * Digests.BYTES;
-        if (version == 0
-                || digest <= version
-                || text.charAt(digest - 1) != '.'
-                || !isPlainNumber(text, 0, version - 1)
-                || !isPlainNumber(text, version, digest - 1)) {
-            return null;
-        }
-        String hex = text.substring(digest);
-        if (!DIGITS.containsAll(hex)) {
+        return of(new TextRange(text));
+    }
+
+    /** Parses a part of a text, like {@link #parse}. */
+    public static @Nullable ObjectName of(TextRange text) {
+        TextRange ino = text.before('.');
+        TextRange version = text.after(ino).before('.');
+        TextRange digest = text.after(version);
+        if (!isPlainNumber(ino)
+                || !isPlainNumber(version)
+                || digest.length() != 2 * Digests.BYTES
+                || !digest.consistsOf(DIGITS)) {
             return null;
         }
         try {
-            return new ObjectName(
-                    Long.parseUnsignedLong(text, 0, version - 1, 10),
-                    Long.parseUnsignedLong(text, version, digest - 1, 10),
-                    hex);
-
+            return new ObjectName(unsigned(ino), unsigned(version), digest.toString());
         } catch (NumberFormatException e) {
             return null;
         }
     }
 
-    /** Whether a range has only ASCII digits, and no leading zero. */
-    private static boolean isPlainNumber(String text, int from, int end) {
-        for (int i = from; i < end; i++) {
-            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-                return false;
-            }
-        }
-        return end == from + 1 || text.charAt(from) != '0';
+    /** Whether a text has only ASCII digits, and no leading zero. */
+    private static boolean isPlainNumber(TextRange text) {
+        return text.consistsOf(Alphabet.DIGITS) && (text.length() == 1 || !text.startsWith('0'));
+    }
+
+    private static long unsigned(TextRange digits) {
+        return digits.length() > TextRange.SAFE_DIGITS ? Long.parseUnsignedLong(digits.toString()) : digits.toLong();
     }
 
     /** Returns the folder below {@code objects} for the group of 1024 inodes that an inode belongs to. */

@@ -30,6 +30,35 @@ class ArchiveRecordTest {
         assertThat(record.text()).isEqualTo(text);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "size=100, size=9223372036854775807",
+        "mtime=5, mtime=-5",
+        "=7.3., =18446744073709551615.0.",
+        "=ef, =é😀"
+    })
+    void extremeValuesAreKept(String usual, String extreme) {
+        String text = TEXT.replace(usual, extreme);
+        assertThat(Objects.requireNonNull(ArchiveRecord.parse(text)).text()).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "size=100, size=9223372036854775808",
+        "size=100, size=",
+        "size=100, size=1x",
+        "5.000000042, 5",
+        "000000042, 4294967296",
+        "=7.3., =07.3.",
+        "=7.3., =7..",
+        "=7.3., =7.3.1.",
+        "=7.3., =18446744073709551616.3.",
+        ".ab, .aš"
+    })
+    void aTextWithAMalformedValueIsNoRecord(String right, String wrong) {
+        assertThat(ArchiveRecord.parse(TEXT.replace(right, wrong))).isNull();
+    }
+
     @Test
     void unknownWordsAreSkippedAndTheLastOfTwoCounts() {
         assertThat(ArchiveRecord.parse("size=1 " + TEXT + " oversize=2 origin=x=size=3 rev=2 bare"))

@@ -21,7 +21,7 @@ SCOUTFS = os.environ["SCOUTFS"]
 NEAR, FAR = "https://127.0.0.1:9000", "https://127.0.0.1:9001"
 USER = 1000
 CATALOG_SECONDS = 10
-WARM_UP_SECONDS = 60
+WARM_UP_SECONDS = 150
 # The agent renews its lock every 45 s. It is suspended only while that is not due.
 FRESH_LOCK_SECONDS = 20
 RUNNING, FRESH = "a running agent", "a fresh command"

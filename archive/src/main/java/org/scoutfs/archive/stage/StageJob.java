@@ -257,7 +257,7 @@ final class StageJob {
             if (i > 0
                     && !partial
                     && !othersWait.getAsBoolean()
-                    && (!recall || space.hasRoom(2 * Math.max(0, needed - i * PART), Claim.AHEAD))) {
+                    && (!recall || space.available(Claim.AHEAD) >= 2 * (needed - i * PART))) {
                 limit = Math.min(MAX_SLICE_PARTS, i + sliceParts);
             }
             long offset = wantedByte;

@@ -56,13 +56,14 @@ final class SystemSha256 extends MessageDigest {
         engineReset();
     }
 
-    /** Returns a new digest of OpenSSL, or else of the JDK. */
+    /** Returns a new digest of OpenSSL, unless the host lacks it, or Java is set up with another provider. */
     static MessageDigest create() {
         return create(OF_HOST);
     }
 
     static MessageDigest create(@Nullable Library library) {
-        return library == null ? Digests.sha256() : new SystemSha256(library);
+        MessageDigest ofJava = Digests.sha256();
+        return library != null && ofJava.getProvider().getName().equals("SUN") ? new SystemSha256(library) : ofJava;
     }
 
     @Override

@@ -19,6 +19,13 @@ public interface ArchiveContents {
     interface Source {
         /** Fills {@code dst} with the bytes from {@code position} on, counted from the first one to stage; EFAULT. */
         void read(long position, MemorySegment dst) throws FsException;
+
+        /** Returns the same bytes as {@link #read}. A source that has them in memory saves a copy by lending that. */
+        default BorrowedBytes borrow(long position, int length) throws FsException {
+            MemorySegment bytes = MemorySegment.ofArray(new byte[length]);
+            read(position, bytes);
+            return new BorrowedBytes(bytes);
+        }
     }
 
     /** What is to be set; null means unchanged. */

@@ -7,7 +7,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.fs.ArchiveContents;
 import org.scoutfs.fs.ArchiveContents.WaitingProgram;
+import org.scoutfs.fs.BorrowedBytes;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.OpenFile;
 
@@ -49,12 +51,25 @@ public interface ArchiveFiles {
      * Where staged contents come from. Read with no lock held: it may be the memory of another process that maps a file
      * of this very mount.
      */
-    interface StageSource {
-        /** Fills {@code dst} with the bytes from {@code position} on, counted from the first one to stage; EFAULT. */
+    interface StageSource extends ArchiveContents.Source {
+        @Override
         void read(long position, MemorySegment dst) throws FsException;
 
         static StageSource of(MemorySegment all) {
-            return (position, dst) -> dst.copyFrom(all.asSlice(position, dst.byteSize()));
+            return new StageSource() {
+                @Override
+                public void read(long position, MemorySegment dst) {
+                    dst.copyFrom(all.asSlice(position, dst.byteSize()));
+                }
+
+                @Override
+                public BorrowedBytes borrow(long position, int length) throws FsException {
+                    // Native memory may be a mapping of a file of this mount.
+                    return all.isNative()
+                            ? StageSource.super.borrow(position, length)
+                            : new BorrowedBytes(all.asSlice(position, length));
+                }
+            };
         }
     }
 

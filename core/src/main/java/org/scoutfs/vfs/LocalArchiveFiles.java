@@ -99,8 +99,7 @@ final class LocalArchiveFiles implements ArchiveFiles {
             throw new FsException(Errno.EINVAL);
         }
         try {
-            return fs.freedSpace()
-                    .with(() -> contents().stage(local.inode(), dataVersion, offset, length, source::read));
+            return fs.freedSpace().with(() -> contents().stage(local.inode(), dataVersion, offset, length, source));
         } finally {
             notices.changed(local.ino(), true);
         }

@@ -1,11 +1,11 @@
 package org.scoutfs.fs.data;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.ArchiveContents.Source;
+import org.scoutfs.fs.BorrowedBytes;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modes;
 
@@ -26,16 +26,16 @@ final class Staging {
     /** @return bytes staged; if there are any, an error that came after them is not heard of */
     int stage(Inode inode, long dataVersion, long offset, int length, Source source) throws FsException {
         FileWriter.StageCheck check = item -> check(item, dataVersion, offset, length);
-        writer(inode, offset, MemorySegment.NULL).stage(check);
         int done = 0;
         int most = FileWriter.PIECE_BYTES;
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment piece = arena.allocate(Math.min(length, most), DataIo.BLOCK);
+        try {
             while (done < length) {
-                MemorySegment part = piece.asSlice(0, Math.min(length - done, most));
+                BorrowedBytes piece;
                 try {
-                    source.read(done, part);
+                    piece = source.borrow(done, Math.min(length - done, most));
                 } catch (FsException e) {
+                    // A file that cannot be staged is reported before a source that cannot be read.
+                    writer(inode, offset, MemorySegment.NULL).stage(check);
                     if (most == DataIo.BLOCK) {
                         throw e;
                     }
@@ -43,11 +43,13 @@ final class Staging {
                     most = DataIo.BLOCK;
                     continue;
                 }
-                int taken = writer(inode, offset + done, part).stage(check);
-                done += taken;
-                if (taken < part.byteSize()) {
-                    // the rest fails again and then says why
-                    most = DataIo.BLOCK;
+                try (piece) {
+                    int taken = writer(inode, offset + done, piece.bytes()).stage(check);
+                    done += taken;
+                    if (taken < piece.bytes().byteSize()) {
+                        // the rest fails again and then says why
+                        most = DataIo.BLOCK;
+                    }
                 }
             }
         } catch (FsException e) {

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.error.Errno;
+import org.scoutfs.fs.BorrowedBytes;
 import org.scoutfs.host.HostThreads;
 import org.scoutfs.libc.PageMemory;
 
@@ -23,7 +24,7 @@ public final class MemoryCopies {
     /** Of one copy. */
     public static final int MAX_BYTES = 1 << 20;
 
-    private static final int MAX_IDLE = 4;
+    private static final int MAX_IDLE = 8;
     /** How often a caller is looked after during a copy that takes its time. */
     private static final long POLL_MS = 200;
 
@@ -43,18 +44,31 @@ public final class MemoryCopies {
     }
 
     /**
+     * What was read from another process.
+     *
+     * @param result the bytes copied, or a negated errno; EINTR if the caller is being killed
+     * @param memory has these bytes at its start, and must be closed in any case
+     */
+    public record Read(long result, BorrowedBytes memory) {}
+
+    /** Reads {@link #MAX_BYTES} at most, and lends the memory that has them. */
+    public Read borrow(int tid, long address, long bytes) {
+        Worker worker = worker();
+        long result = worker.copy(tid, address, bytes, false);
+        return new Read(result, new BorrowedBytes(worker.own.asSlice(0, bytes), () -> giveBack(worker)));
+    }
+
+    /**
      * Fills {@code to}, of {@link #MAX_BYTES} at most.
      *
      * @return bytes copied, or a negated errno; EINTR if the caller is being killed
      */
     public long read(int tid, long address, MemorySegment to) {
-        Worker worker = worker();
-        long n = worker.copy(tid, address, to.byteSize(), false);
-        if (n > 0) {
-            MemorySegment.copy(worker.own, 0, to, 0, n);
+        Read read = borrow(tid, address, to.byteSize());
+        try (BorrowedBytes memory = read.memory) {
+            MemorySegment.copy(memory.bytes(), 0, to, 0, Math.max(0, read.result));
         }
-        giveBack(worker);
-        return n;
+        return read.result;
     }
 
     /** Writes {@code from} into the other process; otherwise as {@link #read}. */

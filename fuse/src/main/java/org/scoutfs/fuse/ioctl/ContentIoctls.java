@@ -1,9 +1,11 @@
 package org.scoutfs.fuse.ioctl;
 
+import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.fs.BorrowedBytes;
 import org.scoutfs.ioctl.IoctlEntries;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
@@ -29,14 +31,26 @@ final class ContentIoctls {
 
     /** {@code data_version@0 buf_ptr@8 offset@16 length@24:s32 pad@28}. */
     static int stage(IoctlCall c) throws FsException {
-        long buffer = c.u64(8);
-        ArchiveFiles.StageSource source = (position, to) -> {
-            if (Long.compareUnsigned(buffer + position, buffer) < 0) {
+        return c.files().stage(c.file(), c.u64(0), c.u64(16), c.s32(24), new CallerBuffer(c.memory(), c.u64(8)));
+    }
+
+    private record CallerBuffer(CallerMemory memory, long address) implements ArchiveFiles.StageSource {
+        @Override
+        public void read(long position, MemorySegment to) throws FsException {
+            memory.read(at(position), to);
+        }
+
+        @Override
+        public BorrowedBytes borrow(long position, int length) throws FsException {
+            return memory.borrow(at(position), length);
+        }
+
+        private long at(long position) throws FsException {
+            if (Long.compareUnsigned(address + position, address) < 0) {
                 throw new FsException(Errno.EFAULT);
             }
-            c.memory().read(buffer + position, to);
-        };
-        return c.files().stage(c.file(), c.u64(0), c.u64(16), c.s32(24), source);
+            return address + position;
+        }
     }
 
     /** {@code flags@0 after_ino@8 after_iblock@16 ents_ptr@24 ents_nr@32:u16 pad@34}. */

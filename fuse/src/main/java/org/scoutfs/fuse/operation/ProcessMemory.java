@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.BorrowedBytes;
 import org.scoutfs.fuse.caller.MemoryCopies;
 import org.scoutfs.fuse.ioctl.CallerMemory;
 import org.scoutfs.host.CallerThread;
@@ -39,6 +40,21 @@ final class ProcessMemory implements CallerMemory {
     }
 
     @Override
+    public BorrowedBytes borrow(long address, int bytes) throws FsException {
+        beginCopy(address, bytes);
+        requireConnected();
+        MemoryCopies.Read read = session.copies.borrow(tid, address, bytes);
+        if (read.result() == bytes) {
+            return read.memory();
+        }
+        read.memory().close();
+        if (read.result() == EPERM || read.result() == ENOSYS) {
+            return CallerMemory.super.borrow(address, bytes);
+        }
+        throw failure(read.result());
+    }
+
+    @Override
     public void write(long address, MemorySegment from) throws FsException {
         copy(address, from, true);
     }
@@ -48,10 +64,7 @@ final class ProcessMemory implements CallerMemory {
         if (bytes == 0) {
             return;
         }
-        if (tid == 0 || Long.compareUnsigned(address, address + bytes) > 0) {
-            throw new FsException(Errno.EFAULT);
-        }
-        CallerThread.beforeBlocking();
+        beginCopy(address, bytes);
         for (long done = 0; done < bytes; ) {
             long piece = Math.min(MemoryCopies.MAX_BYTES, bytes - done);
             copyPiece(address + done, own.asSlice(done, piece), write);
@@ -59,10 +72,25 @@ final class ProcessMemory implements CallerMemory {
         }
     }
 
-    private void copyPiece(long address, MemorySegment own, boolean write) throws FsException {
+    private void beginCopy(long address, long bytes) throws FsException {
+        if (tid == 0 || Long.compareUnsigned(address, address + bytes) > 0) {
+            throw new FsException(Errno.EFAULT);
+        }
+        CallerThread.beforeBlocking();
+    }
+
+    private void requireConnected() throws FsException {
         if (session.disconnected()) {
             throw new FsException(Errno.EFAULT);
         }
+    }
+
+    private static FsException failure(long result) {
+        return new FsException(result == EINTR ? Errno.EINTR : Errno.EFAULT);
+    }
+
+    private void copyPiece(long address, MemorySegment own, boolean write) throws FsException {
+        requireConnected();
         long n = write ? session.copies.write(tid, address, own) : session.copies.read(tid, address, own);
         if (n == EPERM || n == ENOSYS) {
             session.callerAccess.refused(tid, Errno.of((int) -n));
@@ -72,7 +100,7 @@ final class ProcessMemory implements CallerMemory {
             }
         }
         if (n != own.byteSize()) {
-            throw new FsException(n == EINTR ? Errno.EINTR : Errno.EFAULT);
+            throw failure(n);
         }
     }
 

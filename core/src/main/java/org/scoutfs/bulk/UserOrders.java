@@ -53,6 +53,9 @@ final class UserOrders implements TreeWalk.Visitor {
     /** The first line of {@link FileFacts#ARCHIVE_SETTINGS}; empty if the volume has none. */
     private String unusableStores = "";
 
+    /** The directory of the last path of a list; null if it could not be entered. */
+    private @Nullable String entered;
+
     /** Set by a failure that all further files would have too. */
     private boolean stopped;
 
@@ -126,10 +129,12 @@ final class UserOrders implements TreeWalk.Visitor {
 
     private int visit(long open) throws FsException {
         if (request.place().byteSize() == 0) {
-            for (String path : request.paths()) {
-                Batch.stopIfKilled();
-                if (named(open, path) == Taken.NO) {
-                    break;
+            try (DirectoryStack way = new DirectoryStack(vfs, who, open)) {
+                for (String path : request.paths()) {
+                    Batch.stopIfKilled();
+                    if (named(way, path) == Taken.NO) {
+                        break;
+                    }
                 }
             }
             return reply.finish(new WalkPlace(List.of()));
@@ -141,16 +146,14 @@ final class UserOrders implements TreeWalk.Visitor {
         }
     }
 
-    private Taken named(long open, String path) {
-        try (DirectoryStack way = new DirectoryStack(vfs, who, open)) {
+    private Taken named(DirectoryStack way, String path) {
+        try {
             if (path.isEmpty()) {
-                return regular(vfs.getattr(open));
+                return regular(vfs.getattr(way.root()));
             }
-            String[] steps = path.split("/", -1);
-            for (int i = 0; i < steps.length - 1; i++) {
-                way.push(lookUp(way.dir(), steps[i]));
-            }
-            Attributes found = lookUp(way.dir(), steps[steps.length - 1]);
+            int name = path.lastIndexOf('/') + 1;
+            enter(way, path.substring(0, name));
+            Attributes found = lookUp(way.dir(), path.substring(name));
             try {
                 return regular(found);
             } finally {
@@ -159,6 +162,19 @@ final class UserOrders implements TreeWalk.Visitor {
         } catch (FsException e) {
             return failed(NO_NAME, e);
         }
+    }
+
+    /** Goes to a directory, unless the path before has led there. Its path is empty or ends with a slash. */
+    private void enter(DirectoryStack way, String directory) throws FsException {
+        if (directory.equals(entered)) {
+            return;
+        }
+        entered = null;
+        way.close();
+        for (int at = 0; at < directory.length(); at = directory.indexOf('/', at) + 1) {
+            way.push(lookUp(way.dir(), directory.substring(at, directory.indexOf('/', at))));
+        }
+        entered = directory;
     }
 
     private Attributes lookUp(long dir, String step) throws FsException {

@@ -207,6 +207,24 @@ class UserOrdersTest {
     }
 
     @Test
+    void eachPathOfAListIsFoundInItsOwnDirectory() throws Exception {
+        cluster.simulation.run(() -> {
+            long open = directory("open", 0777);
+            long inner = file(open, "f", ALICE, 0666);
+            long outer = file(TOP, "f", ALICE, 0666);
+            file(directory("closed", 0700), "f", ALICE, 0666);
+            List<String> paths = List.of(
+                    "open/f", "open/f", "closed/f", "closed/f", "f", "open/f", "gone/f", "open/f", "open/f/f", "f");
+
+            UserAnswer answer = UserRequest.list(0, paths).run(BulkOrder.USER_FACTS, vfs, ALICE, TOP);
+
+            assertThat(answer.entries())
+                    .map(entry -> entry.errno() == 0 ? UserAnswer.facts(entry).ino() : 0)
+                    .containsExactly(inner, inner, 0L, 0L, outer, inner, 0L, inner, 0L, outer);
+        });
+    }
+
+    @Test
     void namesUnderAMountPointAreNotReached() throws Exception {
         cluster.simulation.run(() -> {
             file(directory("covered", 0777), "f", ALICE, 0666);

@@ -20,7 +20,8 @@ import org.scoutfs.vfs.Vfs;
  */
 final class UserMarks {
     private static final String RECORDS = "scoutfs.hide.archive";
-    private static final Pattern ARCHIVED = Pattern.compile(" archived=(\\d{1,18})\\b");
+    private static final String ARCHIVED = " archived=";
+    private static final Pattern SECONDS = Pattern.compile("\\d{1,18}\\b");
 
     private final Vfs vfs;
     private final long uid;
@@ -58,9 +59,11 @@ final class UserMarks {
     private long archivedSeconds() {
         long latest = 0;
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
-            Matcher time = ARCHIVED.matcher(attribute.getValue());
-            if (attribute.getKey().startsWith(RECORDS) && time.find()) {
-                latest = Math.max(latest, Long.parseLong(time.group(1)));
+            String record = attribute.getValue();
+            int word = attribute.getKey().startsWith(RECORDS) ? record.indexOf(ARCHIVED) : -1;
+            Matcher time = word < 0 ? null : SECONDS.matcher(record).region(word + ARCHIVED.length(), record.length());
+            if (time != null && time.lookingAt()) {
+                latest = Math.max(latest, Long.parseLong(time.group()));
             }
         }
         return latest;

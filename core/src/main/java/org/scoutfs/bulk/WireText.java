@@ -32,7 +32,11 @@ final class WireText {
     }
 
     static String read(ByteBuffer from) {
-        byte[] bytes = new byte[Short.toUnsignedInt(from.getShort())];
+        int length = Short.toUnsignedInt(from.getShort());
+        if (length == 0) {
+            return "";
+        }
+        byte[] bytes = new byte[length];
         from.get(bytes);
         return NameText.decode(bytes);
     }

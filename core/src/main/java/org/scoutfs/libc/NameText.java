@@ -56,8 +56,8 @@ public final class NameText {
 
     public static byte[] encode(String text) {
         byte[] valid = text.getBytes(UTF_8);
-        // Only a lone surrogate does not come back. The JVM makes both conversions much faster than a loop finds one.
-        if (new String(valid, UTF_8).equals(text)) {
+        // A lone surrogate has become a question mark.
+        if (!hasQuestionMark(valid)) {
             return valid;
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() + 16);
@@ -71,6 +71,15 @@ public final class NameText {
         }
         bytes.writeBytes(text.substring(from).getBytes(UTF_8));
         return bytes.toByteArray();
+    }
+
+    private static boolean hasQuestionMark(byte[] bytes) {
+        for (byte b : bytes) {
+            if (b == '?') {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isByte(String text, int at) {

@@ -23,13 +23,15 @@ final class RecordWords {
     private TextRange earlier = MISSING;
 
     private RecordWords(String text) {
-        for (TextRange rest = new TextRange(text); rest.length() > 0; ) {
-            TextRange word = rest.before(' ');
-            TextRange key = word.before('=');
-            if (key.length() < word.length()) {
-                set(key.toString(), word.after(key));
+        TextRange all = new TextRange(text);
+        for (int at = 0; at < text.length(); ) {
+            int space = text.indexOf(' ', at);
+            int end = space < 0 ? text.length() : space;
+            int equals = text.indexOf('=', at, end);
+            if (equals >= 0) {
+                set(text.substring(at, equals), all.slice(equals + 1, end));
             }
-            rest = rest.after(word);
+            at = end + 1;
         }
     }
 

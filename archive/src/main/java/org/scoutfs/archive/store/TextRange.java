@@ -29,6 +29,11 @@ public final class TextRange {
         return end - from;
     }
 
+    /** Returns the part between two positions in this range. */
+    public TextRange slice(int start, int behind) {
+        return new TextRange(text, characters, from + start, from + behind);
+    }
+
     /** Returns what precedes the first separator; all of this range if it has none. */
     public TextRange before(char separator) {
         int at = from;

@@ -44,7 +44,11 @@ final class TagEffects {
      *     1
      */
     static TagEffects of(FsContext fs, byte[] name) throws FsException {
-        XattrTags tags = XattrTags.parse(name).orElseThrow(() -> new FsException(Errno.EINVAL));
+        return of(fs, name, XattrTags.parse(name).orElseThrow(() -> new FsException(Errno.EINVAL)));
+    }
+
+    /** As {@link #of(FsContext, byte[])}, for a caller that has parsed the tags. */
+    static TagEffects of(FsContext fs, byte[] name, XattrTags tags) throws FsException {
         if (tags.isConflicting()) {
             throw new FsException(Errno.EINVAL);
         }

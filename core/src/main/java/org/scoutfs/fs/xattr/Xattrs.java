@@ -243,7 +243,7 @@ public final class Xattrs implements ExtendedAttributes {
         if (tags.any() && !who.capable(Capability.SYS_ADMIN)) {
             throw new FsException(Errno.EPERM);
         }
-        TagEffects effects = TagEffects.of(fs, name);
+        TagEffects effects = TagEffects.of(fs, name, tags);
         try (Modification m = new Modification(fs)) {
             m.lock(inode);
             if (!condition.holds(m.group(inode))) {

@@ -1,10 +1,12 @@
 package org.scoutfs.archive.stage;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.review.FileReview;
 import org.scoutfs.archive.rules.RuledFile;
@@ -26,7 +28,20 @@ final class PlannedMarks {
     private final ArchiveContext context;
 
     /** The changes for each file. The list is empty once the mount has got them. */
-    private final Map<Long, List<AttributeChange>> planned = new ConcurrentHashMap<>();
+    private final Map<Long, List<Change>> planned = new ConcurrentHashMap<>();
+
+    /** Neighbours mostly get the same changes, and share one list while they wait. */
+    private volatile List<Change> lastPlanned = List.of();
+
+    /** An {@link AttributeChange} for any file. */
+    private record Change(String name, @Nullable String value) {
+        Change usedAt(long seconds) {
+            IndexMark online = value == null ? null : IndexMark.Kind.ONLINE.parse(name);
+            return online == null || online.low() >= seconds
+                    ? this
+                    : new Change(new IndexMark(online.kind(), online.high(), seconds).name(), value);
+        }
+    }
 
     PlannedMarks(ArchiveContext context) {
         this.context = context;
@@ -36,10 +51,17 @@ final class PlannedMarks {
     void plan(RuledFile file) {
         FileFacts facts = file.facts();
         if (facts.attribute(LoadRequests.AWAITED_BYTE) == null) {
-            List<AttributeChange> changes = new ArrayList<>(FileReview.afterStage(
-                    new RuledFile(facts.staged(), file.rule()), context.stores().all(), context.nowSeconds()));
-            facts.marks(IndexMark.Kind.STAGE).forEach(mark -> changes.add(AttributeChange.remove(file.ino(), mark)));
-            planned.put(file.ino(), changes);
+            List<Change> changes = new ArrayList<>();
+            FileReview.afterStage(
+                            new RuledFile(facts.staged(), file.rule()),
+                            context.stores().all(),
+                            context.nowSeconds())
+                    .forEach(change -> changes.add(new Change(change.name(), change.value())));
+            facts.marks(IndexMark.Kind.STAGE).forEach(mark -> changes.add(new Change(mark.name(), null)));
+            List<Change> last = lastPlanned;
+            List<Change> shared = changes.equals(last) ? last : changes;
+            lastPlanned = shared;
+            planned.put(file.ino(), shared);
         }
     }
 
@@ -50,8 +72,12 @@ final class PlannedMarks {
      */
     Set<Long> stage(List<StagedFile> files, long useSeconds) throws FsException {
         List<AttributeChange> marks = new ArrayList<>();
+        Map<Change, Change> dated = new HashMap<>();
         for (StagedFile file : files) {
-            planned.getOrDefault(file.ino(), List.of()).forEach(change -> marks.add(usedAt(change, useSeconds)));
+            for (Change change : planned.getOrDefault(file.ino(), List.of())) {
+                Change now = dated.computeIfAbsent(change, _ -> change.usedAt(useSeconds));
+                marks.add(new AttributeChange(file.ino(), now.name, now.value));
+            }
         }
         Set<Long> done = marks.isEmpty() ? null : context.volume().stageAndMark(files, marks);
         if (done == null) {
@@ -61,16 +87,9 @@ final class PlannedMarks {
         return done;
     }
 
-    private static AttributeChange usedAt(AttributeChange change, long seconds) {
-        IndexMark online = change.value() == null ? null : IndexMark.Kind.ONLINE.parse(change.name());
-        return online == null || online.low() >= seconds
-                ? change
-                : AttributeChange.add(change.ino(), new IndexMark(online.kind(), online.high(), seconds));
-    }
-
     /** Forgets a file, and returns whether it was staged with its marks. */
     boolean forget(long ino) {
-        List<AttributeChange> left = planned.remove(ino);
+        List<Change> left = planned.remove(ino);
         return left != null && left.isEmpty();
     }
 }

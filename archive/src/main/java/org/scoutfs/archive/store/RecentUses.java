@@ -5,10 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -31,12 +28,12 @@ public final class RecentUses {
     private final int maxEntries;
 
     @GuardedBy("this")
-    private final Map<Long, Long> own = new LinkedHashMap<>();
+    private final TimeTable own = new TimeTable();
 
     @GuardedBy("this")
     private boolean changed;
 
-    private volatile Map<Long, Long> others = Map.of();
+    private volatile TimeTable others = new TimeTable();
 
     RecentUses(ObjectStorage storage, String folder) {
         this(storage, folder, MAX_ENTRIES);
@@ -49,17 +46,17 @@ public final class RecentUses {
     }
 
     public synchronized void add(long ino, long seconds) {
-        own.remove(ino);
         own.put(ino, seconds);
-        if (own.size() > maxEntries) {
-            own.remove(own.keySet().iterator().next());
+        // Finding the oldest entries takes a pass, so many go at once.
+        if (own.size() > maxEntries + maxEntries / 4) {
+            own.keepLatest(maxEntries);
         }
         changed = true;
     }
 
     /** Returns the Unix time of a file's last use, or 0 if none is known. */
     public synchronized long last(long ino) {
-        return Math.max(own.getOrDefault(ino, 0L), others.getOrDefault(ino, 0L));
+        return Math.max(own.get(ino), others.get(ino));
     }
 
     /** Whether this process has entries that it has not saved. */
@@ -87,15 +84,14 @@ public final class RecentUses {
 
     private void merge(List<String> agents) throws IOException {
         for (String agent : agents) {
-            Map<Long, Long> all = new HashMap<>();
-            read(folder + agent, all);
-            if (!all.isEmpty()) {
-                synchronized (this) {
-                    own.forEach((ino, seconds) -> all.merge(ino, seconds, Math::max));
-                    all.entrySet().stream()
-                            .sorted(Map.Entry.comparingByValue())
-                            .forEach(use -> add(use.getKey(), use.getValue()));
+            TimeTable saved = new TimeTable();
+            read(folder + agent, saved);
+            synchronized (this) {
+                for (long ino : saved.sortedKeys()) {
+                    own.putIfLater(ino, saved.get(ino));
+                    changed = true;
                 }
+                own.keepLatest(maxEntries);
             }
         }
     }
@@ -107,10 +103,13 @@ public final class RecentUses {
                 return;
             }
             changed = false;
-            own.forEach((ino, seconds) -> text.append(Long.toUnsignedString(ino))
-                    .append(' ')
-                    .append(seconds)
-                    .append('\n'));
+            own.keepLatest(maxEntries);
+            for (long ino : own.sortedKeys()) {
+                text.append(Long.toUnsignedString(ino))
+                        .append(' ')
+                        .append(own.get(ino))
+                        .append('\n');
+            }
         }
         try {
             storage.put(folder + agent, text.toString().getBytes(US_ASCII));
@@ -129,7 +128,7 @@ public final class RecentUses {
 
     /** Loads the saved lists, except those that were last written before {@code sinceSeconds}. */
     void load(long sinceSeconds) throws IOException {
-        Map<Long, Long> saved = new HashMap<>();
+        TimeTable saved = new TimeTable();
         storage.forEach(folder, object -> {
             if (object.modifiedSeconds() >= sinceSeconds) {
                 read(object.name(), saved);
@@ -139,14 +138,14 @@ public final class RecentUses {
         others = saved;
     }
 
-    private void read(String object, Map<Long, Long> into) throws IOException {
+    private void read(String object, TimeTable into) throws IOException {
         try {
             new String(storage.get(object), US_ASCII)
                     .lines()
                     .map(LINE::matcher)
                     .filter(Matcher::matches)
-                    .forEach(line -> into.merge(
-                            Long.parseUnsignedLong(line.group(1)), Long.parseLong(line.group(2)), Math::max));
+                    .forEach(line ->
+                            into.putIfLater(Long.parseUnsignedLong(line.group(1)), Long.parseLong(line.group(2))));
         } catch (NoSuchFileException e) {
             // That agent has saved no list.
         }

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,6 +166,22 @@ class PackedStoreTest {
     void agentsThatDoNotKnowPacksRefuseTheStore() throws IOException {
         assertThat(dir.resolve("store/store"))
                 .hasContent("scoutfs-archive 4 id=0000000000000007 fsid=0000000000000009");
+    }
+
+    @Test
+    void aFullListOfUsesKeepsTheLatestOnes() throws IOException {
+        RecentUses uses = new RecentUses(store.storage(), "uses/", 8);
+        for (long ino = 100; ino > 0; ino--) {
+            uses.add(ino, 1000 - ino);
+            uses.add(500, 1000 - ino);
+        }
+        uses.save("one");
+
+        RecentUses saved = new RecentUses(store.storage(), "uses/", 8);
+        saved.load();
+        assertThat(LongStream.rangeClosed(1, 500).filter(ino -> saved.last(ino) != 0))
+                .containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 500L);
+        assertThat(saved.last(500)).isEqualTo(999);
     }
 
     @Test

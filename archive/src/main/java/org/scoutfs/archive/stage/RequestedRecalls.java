@@ -59,10 +59,14 @@ public final class RequestedRecalls {
 
     private static final long ENTRY_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /**
-     * How long results are gathered before their requests are ended together, because ending requests costs a commit.
-     */
+    /** The longest time that a round waits for results, before it looks for new requests. */
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /**
+     * How long the request for a staged file may stay while other files are being staged. Ending it takes two commits,
+     * for which those files wait.
+     */
+    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -88,6 +92,14 @@ public final class RequestedRecalls {
     private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inQueue = new AtomicInteger();
     private final RecallQueue.Listener listener = new Results();
+    /** The results of the files whose requests have to be ended with a call of their own, by {@code endNanos}. */
+    private final List<Ended> unended = new ArrayList<>();
+
+    private long endNanos;
+
+    /** Whether requests have ended that the index may still show. */
+    private boolean indexIsStale;
+
     private long nextLogNanos;
 
     /** Whether any request was left unfinished because of a failure or a cold copy. */
@@ -199,7 +211,10 @@ public final class RequestedRecalls {
         users.keySet().retainAll(present);
         waiting.share();
         gather(reading);
-        endRequests(indexes);
+        takeResults();
+        if (inQueue.get() == 0 || !unended.isEmpty() && clock.nanoTime() - endNanos >= 0) {
+            endRequests(indexes);
+        }
         return !reading.isEmpty() || !given.isEmpty();
     }
 
@@ -262,6 +277,9 @@ public final class RequestedRecalls {
      * ended.
      */
     private boolean readWindow(VolumeIndexes indexes, User user) throws FsException {
+        if (user.seen == 0) {
+            refreshIndex(indexes);
+        }
         int window = Math.clamp(ALL_ENTRIES / users.size(), MIN_WINDOW, MAX_WINDOW);
         List<Marked> entries = indexes.marked(user.cursor, window).stream()
                 .filter(entry -> entry.mark().high() == user.uid)
@@ -315,20 +333,30 @@ public final class RequestedRecalls {
         lines.add(uid);
     }
 
+    private void takeResults() {
+        for (Ended next = ended.poll(); next != null; next = ended.poll()) {
+            if (staging.marks.forget(next.ino)) {
+                indexIsStale = true;
+                given.remove(next.ino);
+            } else {
+                if (!(next.result instanceof RecallResult.Staged) || listener.isAwaited(next.ino)) {
+                    endNanos = clock.nanoTime();
+                } else if (unended.isEmpty()) {
+                    endNanos = clock.nanoTime() + END_NANOS;
+                }
+                unended.add(next);
+            }
+        }
+    }
+
     /**
      * Ends the requests of the files that are online or have failed for good. The other requests stay for a later pass.
      */
     private void endRequests(VolumeIndexes indexes) throws FsException {
-        List<Ended> results = new ArrayList<>();
-        boolean marked = false;
-        for (Ended next = ended.poll(); next != null; next = ended.poll()) {
-            if (staging.marks.forget(next.ino)) {
-                marked = true;
-            } else {
-                results.add(next);
-            }
-            given.remove(next.ino);
-        }
+
+        List<Ended> results = List.copyOf(unended);
+        unended.clear();
+        results.forEach(file -> given.remove(file.ino));
         Set<Long> over = new LinkedHashSet<>();
         Map<Long, FailureMark> failures = new LinkedHashMap<>();
         for (Ended file : results) {
@@ -348,10 +376,17 @@ public final class RequestedRecalls {
         Set<Long> stay = new RequestMarks(staging.volume, indexes).end(over, failures, staging);
         stay.forEach(queue::postponeRequest);
         incomplete |= !stay.isEmpty();
-        if ((marked || !over.isEmpty()) && given.isEmpty()) {
+        indexIsStale |= !over.isEmpty();
+        if (given.isEmpty()) {
+            refreshIndex(indexes);
+        }
+    }
+
+    /** Commits the ends of requests, so that the next pass does not read their files again. */
+    private void refreshIndex(VolumeIndexes indexes) throws FsException {
+        if (indexIsStale) {
             indexes.refresh();
-        } else if (marked) {
-            staging.volume.sync();
+            indexIsStale = false;
         }
     }
 

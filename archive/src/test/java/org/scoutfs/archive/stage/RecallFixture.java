@@ -184,7 +184,11 @@ final class RecallFixture {
 
     /** As the mount does it for a user. */
     void request(int uid, List<Long> inos) throws FsException {
-        IndexMark mark = new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(uid), 0);
+        request(uid, inos, IndexMark.AWAITED);
+    }
+
+    void request(int uid, List<Long> inos, long archivedSeconds) throws FsException {
+        IndexMark mark = new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(uid), archivedSeconds);
         indexes()
                 .change(inos.stream().map(ino -> AttributeChange.add(ino, mark)).toList(), VolumeIndexes.Failed.THROW);
         indexes().refresh();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.stage.RecallFixture.BLOCK;
 
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
@@ -148,6 +150,50 @@ class RequestedRecallsTest {
             assertThat(f.store.damage().inos()).containsExactly(lost);
             assertThat(f.queued()).isEmpty();
         });
+    }
+
+    @Test
+    void requestsForStagedFilesEndTogetherWhileOthersAreInFlight() throws Exception {
+        f.run(() -> {
+            List<Long> files = f.released(5, 2 << 20);
+            f.request(ALICE, files, LoadRequests.NO_PROGRAM);
+            f.storage.delay = _ -> f.pause(2);
+            try (Workers threads = new Workers("stage", 1, f.node.host.threads()::platform)) {
+                queue = new RequestedRecalls(TestContexts.queue(f.staging, threads), () -> true);
+
+                serveUntilOnline(files.get(1));
+                assertThat(f.queued()).isEqualTo(files);
+                serveUntilOnline(files.get(3));
+                assertThat(f.queued()).isEqualTo(files.subList(3, 5));
+                serveUntilOnline(files.get(4));
+                queue.round();
+                assertThat(f.queued()).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void aRequestFailsAtOnceWhileOthersAreInFlight() throws Exception {
+        f.run(() -> {
+            List<Long> files = f.released(3, 2 << 20);
+            Files.write(TestStores.path(f.store, f.place(files.getFirst())), new byte[1]);
+            f.request(ALICE, files, LoadRequests.NO_PROGRAM);
+            f.storage.delay = _ -> f.pause(2);
+            try (Workers threads = new Workers("stage", 1, f.node.host.threads()::platform)) {
+                queue = new RequestedRecalls(TestContexts.queue(f.staging, threads), () -> true);
+
+                serveUntilOnline(files.get(1));
+                assertThat(f.failure(files.getFirst())).isEqualTo(FailureMark.LOST);
+                serveUntilOnline(files.get(2));
+            }
+        });
+    }
+
+    private void serveUntilOnline(long ino) throws Exception {
+        for (int round = 0; f.facts(ino).stat().offlineBlocks() > 0; round++) {
+            assertThat(round).isLessThan(100);
+            queue.round();
+        }
     }
 
     @Test

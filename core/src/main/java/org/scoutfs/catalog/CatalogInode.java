@@ -116,6 +116,26 @@ public record CatalogInode(
         return new CatalogInode(item, xattrs, target, runs);
     }
 
+    /** Reads only the item of an encoded inode, which is its first field. */
+    public static InodeItem itemOf(byte[] bytes) throws CorruptionException {
+        return InodeItem.read(MemorySegment.ofArray(bytes), HEADER, itemBytes(bytes));
+    }
+
+    /** Returns a copy of an encoded inode with another item. */
+    public static byte[] withItem(byte[] bytes, InodeItem other) throws CorruptionException {
+        byte[] copy = bytes.clone();
+        other.write(MemorySegment.ofArray(copy), HEADER, itemBytes(bytes));
+        return copy;
+    }
+
+    private static int itemBytes(byte[] bytes) throws CorruptionException {
+        int length = bytes.length < HEADER || bytes[0] != ITEM ? 0 : Le.i32(MemorySegment.ofArray(bytes), 1);
+        if (!InodeItem.isSize(length) || length > bytes.length - HEADER) {
+            throw new CorruptionException("an inode in a catalog does not begin with its item");
+        }
+        return length;
+    }
+
     /** With the item of the latest format version, which holds all that earlier ones do. */
     public byte[] encode() {
         return encode(2);

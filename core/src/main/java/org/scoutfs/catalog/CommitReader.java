@@ -26,6 +26,8 @@ final class CommitReader {
     /** Inodes whose leaves are read ahead where few are wanted. */
     private static final int READAHEAD_INODES = 16;
 
+    private static final int NEIGHBOURS = 8;
+
     /** Inodes whose blocks in log trees are read before the first of them is given. */
     private static final int MAX_LOADED = 512;
 
@@ -118,7 +120,7 @@ final class CommitReader {
     private void give(long[] inos, int count, CommittedItems items, InodeReader inodes)
             throws FsException, IOException {
         for (int i = 0; i < Math.min(READAHEAD_INODES, count); i++) {
-            items.readahead(inos[i]);
+            readahead(inos, i, items);
         }
         // The last ones of a busy volume are those that change all the time. Giving one takes longer than the blocks of
         // the next may last.
@@ -127,11 +129,18 @@ final class CommitReader {
         }
         for (int i = 0; i < count; i++) {
             if (i + READAHEAD_INODES < count) {
-                items.readahead(inos[i + READAHEAD_INODES]);
+                readahead(inos, i + READAHEAD_INODES, items);
             }
             if (items.seekInode(inos[i])) {
                 place.give(inos[i], inodes.give());
             }
+        }
+    }
+
+    /** Inodes with neighbouring numbers mostly share a leaf, so the first of them stands for all. */
+    private static void readahead(long[] inos, int i, CommittedItems items) throws FsException {
+        if (i == 0 || inos[i] / NEIGHBOURS != inos[i - 1] / NEIGHBOURS) {
+            items.readahead(inos[i]);
         }
     }
 

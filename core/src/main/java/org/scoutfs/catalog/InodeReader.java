@@ -1,6 +1,8 @@
 package org.scoutfs.catalog;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +13,6 @@ import org.scoutfs.format.DataExtentValue;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Key;
 import org.scoutfs.format.Keys;
-import org.scoutfs.format.Le;
 import org.scoutfs.format.Limits;
 import org.scoutfs.format.Marks;
 import org.scoutfs.format.Types;
@@ -104,8 +105,7 @@ final class InodeReader {
         if (!items.isAt(ino, key.type()) || !items.key().equals(key) || items.valueLength() != expected) {
             throw damaged(ino, "there is no item " + key + " of " + expected + " bytes");
         }
-        byte[] part = Le.bytes(items.block(), items.valueOffset(), expected);
-        System.arraycopy(part, 0, all, done, expected);
+        MemorySegment.copy(items.block(), ValueLayout.JAVA_BYTE, items.valueOffset(), all, done, expected);
         items.next();
         return expected;
     }

@@ -102,8 +102,9 @@ public final class RemovalIndexer {
         void run(RecordCursor changes) throws FsException, IOException {
             for (CatalogRecord record = changes.get(); record != null; record = changes.get()) {
                 changes.next();
-                CatalogInode inode = record.kind() == Kind.INODE ? CatalogInode.decode(record.value()) : null;
-                if (inode != null && Modes.isDirectory(inode.item().mode()) && !compare(record.ino(), inode, changes)) {
+                boolean directory = record.kind() == Kind.INODE
+                        && Modes.isDirectory(CatalogInode.itemOf(record.value()).mode());
+                if (directory && !compare(record.ino(), CatalogInode.decode(record.value()), changes)) {
                     lost(record.ino(), RemovalIndex.ANY_NAME);
                     shortfall = "too many directories have changed at once";
                 }

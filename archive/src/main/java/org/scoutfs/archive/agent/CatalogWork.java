@@ -118,6 +118,11 @@ final class CatalogWork implements AutoCloseable {
      * @return whether the catalog is up to date
      */
     boolean addState(Flush flush, BooleanSupplier until) throws InterruptedException {
+        return addState(flush, until, false);
+    }
+
+    /** @param continues whether this agent will add further states: see {@link CatalogKeeper#isDue} */
+    boolean addState(Flush flush, BooleanSupplier until, boolean continues) throws InterruptedException {
         updateLock.lock();
         try {
             stop = until;
@@ -130,7 +135,7 @@ final class CatalogWork implements AutoCloseable {
                 }
                 return false;
             }
-            boolean current = update(flush);
+            boolean current = update(flush, continues);
             if (current) {
                 lastProblem = "";
                 log.troubles().clearStoreFailure(store.id(), TASK);
@@ -174,7 +179,7 @@ final class CatalogWork implements AutoCloseable {
         }
     }
 
-    private boolean update(Flush flush) throws FsException, IOException, InterruptedException {
+    private boolean update(Flush flush, boolean continues) throws FsException, IOException, InterruptedException {
         if (clock.nanoTime() - nextRebuildPollNanos >= 0) {
             rebuild |= catalog.isRebuildRequested();
             nextRebuildPollNanos = clock.nanoTime() + REBUILD_POLL_NANOS;
@@ -197,7 +202,7 @@ final class CatalogWork implements AutoCloseable {
             records = listener.records();
             read = kept.read();
         }
-        if (read == CatalogKeeper.Read.CHANGED) {
+        if (kept.isDue(read, continues)) {
             unsaved.saveBusyNames(kept);
             work.history().confirm();
             status = status(kept.publish(), kept.costs()) + shortfallLine();
@@ -265,6 +270,7 @@ final class CatalogWork implements AutoCloseable {
                 clock,
                 new FirstState(guarded, new WholeVolume(opened)),
                 removals);
+        kept.skipUnchangedFiles();
         keeper = kept;
         kept.startAt(work.history().firstState());
         return kept;

@@ -196,7 +196,7 @@ final class StoreTasks {
     private long keepCatalog(List<StoreTasks> all) throws InterruptedException {
         threads.pause(options.catalogMs(), this::isHeld);
         if (!threads.isEnding()) {
-            catalog.addState(() -> awaitFlush(all), threads::isEnding);
+            catalog.addState(() -> awaitFlush(all), threads::isEnding, true);
             mergeDue = true;
             threads.wake();
         }

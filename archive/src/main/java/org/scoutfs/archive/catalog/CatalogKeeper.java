@@ -30,12 +30,19 @@ public final class CatalogKeeper implements AutoCloseable {
     private static final int READS = 10;
     private static final long ROOT = 1;
 
+    /**
+     * This many {@link UnchangedFiles} make a state due, because a search for deleted files reads all changes since the
+     * seq of the latest state.
+     */
+    private static final int MAX_SKIPPED_FILES = 10_000;
+
     private final Catalog catalog;
     private final VolumeChanges changes;
     private final HostClock clock;
     private final @Nullable FirstState first;
     private final @Nullable RemovalIndexer removals;
     private final RunDigests digests = new RunDigests();
+    private @Nullable UnchangedFiles files;
     private final ReentrantLock publishing = new ReentrantLock();
     /**
      * The latest state, or null if it must be read from the catalog. Changed only while {@link #publishing} is held.
@@ -63,6 +70,7 @@ public final class CatalogKeeper implements AutoCloseable {
     private int firstState;
     private long readSeconds;
     private boolean changed;
+    private int skippedFiles;
     private long seq;
     private long states;
     private long records;
@@ -98,6 +106,14 @@ public final class CatalogKeeper implements AutoCloseable {
         this.clock = clock;
     }
 
+    /**
+     * From now on, a file that was only released, staged or marked may keep its record. That has the counters, the seq
+     * and the numbers of online and offline blocks of an earlier moment.
+     */
+    public void skipUnchangedFiles() {
+        files = new UnchangedFiles();
+    }
+
     /** Returns the costs so far. Any thread may call it. */
     public Costs costs() {
         return costs;
@@ -125,7 +141,17 @@ public final class CatalogKeeper implements AutoCloseable {
      *     then continues
      */
     public @Nullable CatalogState update() throws FsException, IOException {
-        return read() == Read.CHANGED ? publish() : null;
+        return isDue(read(), false) ? publish() : null;
+    }
+
+    /**
+     * Returns whether to publish what was just read.
+     *
+     * @param continues whether this keeper will read again. If not, files that were only released, staged or marked
+     *     make a state due, because the next keeper would take them for changed
+     */
+    public boolean isDue(Read read, boolean continues) {
+        return read == Read.CHANGED || read == Read.UNCHANGED && skippedFiles > 0 && !continues;
     }
 
     /** The result of reading the volume's changes. */
@@ -166,6 +192,9 @@ public final class CatalogKeeper implements AutoCloseable {
 
     /** Replaces a record that {@link #read} has found, before the state is published. */
     public void replace(CatalogRecord record) throws IOException {
+        if (files != null) {
+            files.forget(record.ino());
+        }
         Objects.requireNonNull(open).add(record);
     }
 
@@ -187,7 +216,7 @@ public final class CatalogKeeper implements AutoCloseable {
     private CatalogUpdate begin() throws FsException, IOException {
         CatalogState base = latest;
         if (base == null) {
-            digests.clear();
+            forgetRecords();
 
             base = soundBase();
             changed = base == null;
@@ -201,6 +230,14 @@ public final class CatalogKeeper implements AutoCloseable {
         }
         open = catalog.update(base);
         return open;
+    }
+
+    private void forgetRecords() {
+        digests.clear();
+        if (files != null) {
+            files.clear();
+        }
+        skippedFiles = 0;
     }
 
     /** Returns the latest state, or null if there is none, it belongs to an earlier history, or it cannot be read. */
@@ -247,7 +284,7 @@ public final class CatalogKeeper implements AutoCloseable {
      */
     private CatalogUpdate beginWithoutBase() throws IOException {
         close();
-        digests.clear();
+        forgetRecords();
         changed = true;
         seq = 0;
         open = catalog.update(null);
@@ -268,6 +305,9 @@ public final class CatalogKeeper implements AutoCloseable {
         } else if ((record.kind() == Kind.VOLUME || record.kind() == Kind.ENTRIES && record.value().length > 0)
                 && digests.isSame(record)) {
             same++;
+        } else if (record.kind() == Kind.INODE && files != null && files.isSame(record)) {
+            same++;
+            changed |= ++skippedFiles >= MAX_SKIPPED_FILES;
         } else {
             // A record of directory entries that is empty is added even if unchanged: a merge may have dropped it, and
             // it may be needed again.
@@ -301,6 +341,7 @@ public final class CatalogKeeper implements AutoCloseable {
         update.close();
         open = null;
         changed = false;
+        skippedFiles = 0;
         states++;
         if (first != null) {
             first.finish();

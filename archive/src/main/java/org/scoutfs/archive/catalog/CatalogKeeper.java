@@ -172,9 +172,14 @@ public final class CatalogKeeper implements AutoCloseable {
                 readSeconds = clock.wallTime().seconds();
                 CatalogUpdate to = update;
                 CatalogSource.Visitor visitor = record -> addRecord(to, record);
-                CommittedCatalog.Progress progress = first != null && latest == null && seq == 0
-                        ? first.read(to, visitor)
-                        : changes.read(seq, visitor);
+                CommittedCatalog.Progress progress;
+                if (first != null && latest == null && seq == 0) {
+                    // A read that begins again may drop the segments that the one before has written.
+                    forgetRecords();
+                    progress = first.read(to, visitor);
+                } else {
+                    progress = changes.read(seq, visitor);
+                }
                 if (Long.compareUnsigned(progress.seq(), seq) < 0) {
                     update = beginWithoutBase();
                     continue;
@@ -311,9 +316,9 @@ public final class CatalogKeeper implements AutoCloseable {
         } else {
             // A record of directory entries that is empty is added even if unchanged: a merge may have dropped it, and
             // it may be needed again.
+            changed |= record.ino() != ROOT;
             update.add(record);
             records++;
-            changed |= record.ino() != ROOT;
         }
     }
 

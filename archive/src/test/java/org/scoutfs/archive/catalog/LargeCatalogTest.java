@@ -49,9 +49,12 @@ class LargeCatalogTest {
     /** An agent that ends when it has read some inodes. */
     private final class Agent implements FirstState.Source {
         private final CommittedChanges changes = Objects.requireNonNull(v.volume.changes());
-        private final String history;
+        private String history;
         private final int limit;
         private int read;
+
+        /** Whether the first read fails to reach one commit, and the history then changes. */
+        private boolean beginsAgain;
 
         Agent(String history, int limit) throws Exception {
             this.history = history;
@@ -63,6 +66,7 @@ class LargeCatalogTest {
             try (changes;
                     CatalogKeeper keeper =
                             new CatalogKeeper(catalog, changes, v.clock(), new FirstState(catalog, this, 20), null)) {
+                keeper.skipUnchangedFiles();
                 keeper.startAt(Integer.MAX_VALUE);
                 return Objects.requireNonNull(keeper.update());
             }
@@ -86,12 +90,18 @@ class LargeCatalogTest {
         @Override
         public CommittedCatalog.Progress readRest(long seq, long firstIno, CatalogSource.Visitor visitor)
                 throws FsException, IOException {
-            return changes.readRest(seq, firstIno, record -> {
+            CommittedCatalog.Progress progress = changes.readRest(seq, firstIno, record -> {
                 if (record.kind() == CatalogRecord.Kind.INODE && ++read > limit) {
                     throw new InterruptedIOException("killed");
                 }
                 visitor.record(record);
             });
+            if (beginsAgain) {
+                beginsAgain = false;
+                history += " again";
+                return new CommittedCatalog.Progress(0, false);
+            }
+            return progress;
         }
 
         @Override
@@ -121,6 +131,20 @@ class LargeCatalogTest {
 
     private List<String> recordsOfVolume() throws Exception {
         return records(new Agent("whole", Integer.MAX_VALUE).run());
+    }
+
+    @Test
+    void aFirstStateThatDropsItsSegmentsReadsAllOfThemAgain() throws Exception {
+        f.run(() -> {
+            for (int i = 0; i < 100; i++) {
+                v.create("/f" + i, 0);
+            }
+            awaitStable();
+            Agent agent = new Agent("one", Integer.MAX_VALUE);
+            agent.beginsAgain = true;
+
+            assertThat(records(agent.run())).isEqualTo(recordsOfVolume());
+        });
     }
 
     @Test

@@ -339,7 +339,7 @@ public final class RequestedRecalls {
                 indexIsStale = true;
                 given.remove(next.ino);
             } else {
-                if (!(next.result instanceof RecallResult.Staged) || listener.isAwaited(next.ino)) {
+                if (!canWait(next)) {
                     endNanos = clock.nanoTime();
                 } else if (unended.isEmpty()) {
                     endNanos = clock.nanoTime() + END_NANOS;
@@ -347,6 +347,17 @@ public final class RequestedRecalls {
                 unended.add(next);
             }
         }
+    }
+
+    /**
+     * Whether a request may end later. It keeps its file from being released, and the command of another user may
+     * already have returned.
+     */
+    private boolean canWait(Ended file) {
+        return file.result instanceof RecallResult.Staged
+                && !listener.isAwaited(file.ino)
+                && users.size() == 1
+                && !staging.context().pressure().isDemanded();
     }
 
     /**

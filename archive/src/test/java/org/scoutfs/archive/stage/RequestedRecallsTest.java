@@ -173,6 +173,23 @@ class RequestedRecallsTest {
     }
 
     @Test
+    void aRequestDoesNotWaitForThoseOfAnotherUser() throws Exception {
+        f.run(() -> {
+            List<Long> files = f.released(3, 2 << 20);
+            f.request(ALICE, files.subList(0, 1), LoadRequests.NO_PROGRAM);
+            f.request(BOB, files.subList(1, 3), LoadRequests.NO_PROGRAM);
+            f.storage.delay = _ -> f.pause(2);
+            try (Workers threads = new Workers("stage", 1, f.node.host.threads()::platform)) {
+                queue = new RequestedRecalls(TestContexts.queue(f.staging, threads), () -> true);
+
+                serveUntilOnline(files.getFirst());
+                assertThat(f.queued()).isEqualTo(files.subList(1, 3));
+                serveUntilOnline(files.getLast());
+            }
+        });
+    }
+
+    @Test
     void aRequestFailsAtOnceWhileOthersAreInFlight() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(3, 2 << 20);

@@ -26,6 +26,7 @@ final class Staging {
     /** @return bytes staged; if there are any, an error that came after them is not heard of */
     int stage(Inode inode, long dataVersion, long offset, int length, Source source) throws FsException {
         FileWriter.StageCheck check = item -> check(item, dataVersion, offset, length);
+        writer(inode, offset, MemorySegment.NULL).stage(check);
         int done = 0;
         int most = FileWriter.PIECE_BYTES;
         try {
@@ -34,8 +35,6 @@ final class Staging {
                 try {
                     piece = source.borrow(done, Math.min(length - done, most));
                 } catch (FsException e) {
-                    // A file that cannot be staged is reported before a source that cannot be read.
-                    writer(inode, offset, MemorySegment.NULL).stage(check);
                     if (most == DataIo.BLOCK) {
                         throw e;
                     }

@@ -121,8 +121,8 @@ final class CatalogWork implements AutoCloseable {
         return addState(flush, until, false);
     }
 
-    /** @param continues whether this agent will add further states: see {@link CatalogKeeper#isDue} */
-    boolean addState(Flush flush, BooleanSupplier until, boolean continues) throws InterruptedException {
+    /** @param canWait whether some changes may wait for a later state: see {@link CatalogKeeper#isDue} */
+    boolean addState(Flush flush, BooleanSupplier until, boolean canWait) throws InterruptedException {
         updateLock.lock();
         try {
             stop = until;
@@ -135,7 +135,7 @@ final class CatalogWork implements AutoCloseable {
                 }
                 return false;
             }
-            boolean current = update(flush, continues);
+            boolean current = update(flush, canWait);
             if (current) {
                 lastProblem = "";
                 log.troubles().clearStoreFailure(store.id(), TASK);
@@ -179,7 +179,7 @@ final class CatalogWork implements AutoCloseable {
         }
     }
 
-    private boolean update(Flush flush, boolean continues) throws FsException, IOException, InterruptedException {
+    private boolean update(Flush flush, boolean canWait) throws FsException, IOException, InterruptedException {
         if (clock.nanoTime() - nextRebuildPollNanos >= 0) {
             rebuild |= catalog.isRebuildRequested();
             nextRebuildPollNanos = clock.nanoTime() + REBUILD_POLL_NANOS;
@@ -202,7 +202,7 @@ final class CatalogWork implements AutoCloseable {
             records = listener.records();
             read = kept.read();
         }
-        if (kept.isDue(read, continues)) {
+        if (kept.isDue(read, canWait)) {
             unsaved.saveBusyNames(kept);
             work.history().confirm();
             status = status(kept.publish(), kept.costs()) + shortfallLine();

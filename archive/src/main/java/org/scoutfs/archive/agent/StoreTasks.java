@@ -196,7 +196,9 @@ final class StoreTasks {
     private long keepCatalog(List<StoreTasks> all) throws InterruptedException {
         threads.pause(options.catalogMs(), this::isHeld);
         if (!threads.isEnding()) {
-            catalog.addState(() -> awaitFlush(all), threads::isEnding, true);
+            // A state that is left for the agent's end would load a cartridge then.
+            boolean canWait = !store.layout().needsDrives();
+            catalog.addState(() -> awaitFlush(all), threads::isEnding, canWait);
             mergeDue = true;
             threads.wake();
         }

@@ -147,11 +147,11 @@ public final class CatalogKeeper implements AutoCloseable {
     /**
      * Returns whether to publish what was just read.
      *
-     * @param continues whether this keeper will read again. If not, files that were only released, staged or marked
-     *     make a state due, because the next keeper would take them for changed
+     * @param canWait whether files that were only released, staged or marked may wait for a later state. They must not
+     *     after the last read, because the next keeper would take them for changed
      */
-    public boolean isDue(Read read, boolean continues) {
-        return read == Read.CHANGED || read == Read.UNCHANGED && skippedFiles > 0 && !continues;
+    public boolean isDue(Read read, boolean canWait) {
+        return read == Read.CHANGED || read == Read.UNCHANGED && skippedFiles > 0 && !canWait;
     }
 
     /** The result of reading the volume's changes. */

@@ -364,7 +364,6 @@ public final class RequestedRecalls {
      * Ends the requests of the files that are online or have failed for good. The other requests stay for a later pass.
      */
     private void endRequests(VolumeIndexes indexes) throws FsException {
-
         List<Ended> results = List.copyOf(unended);
         unended.clear();
         results.forEach(file -> given.remove(file.ino));

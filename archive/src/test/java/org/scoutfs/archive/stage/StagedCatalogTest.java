@@ -45,7 +45,7 @@ class StagedCatalogTest {
             f.archiveAndRelease();
             f.volume.sync();
             try (CommittedChanges changes = Objects.requireNonNull(f.volume.changes());
-                    CatalogKeeper keeper = new CatalogKeeper(catalog, changes::read, f.node.host.clock())) {
+                    CatalogKeeper keeper = new CatalogKeeper(catalog, changes, f.node.host.clock())) {
                 keeper.skipUnchangedFiles();
                 assertThat(keeper.update()).isNotNull();
                 steps.run(keeper, files);

@@ -207,7 +207,10 @@ class IoctlsIT {
             assertThat(denied("root")).isEqualTo(PRIVILEGED);
         } finally {
             Programs.run(10, List.of("umount", "-i", "-l", volume().mountPoint().toString()));
-            namespace.destroyForcibly().waitFor();
+            // The first process of a pid namespace ends after all others, and unshare waits for it. If unshare
+            // itself were killed, the daemon could still have the port when the next one starts.
+            namespace.children().forEach(ProcessHandle::destroyForcibly);
+            namespace.waitFor();
             volume().mount("");
         }
         // also that has the next mount cleared up, although its pid is somebody else's here

@@ -35,7 +35,7 @@ class VersionOfContentsIT {
     @Test
     void whatIsReadBetweenTwoLooksAtTheSameVersionIsOfIt() throws Exception {
         Programs.require("umount");
-        try (TestVolume volume = TestVolume.create(dir, 23397);
+        try (TestVolume volume = TestVolume.create(dir, 23399);
                 ExecutorService reader = Executors.newSingleThreadExecutor()) {
             volume.mount("");
             String path = volume.mountPoint().resolve("file").toString();

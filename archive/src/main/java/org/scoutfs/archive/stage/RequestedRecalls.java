@@ -147,7 +147,7 @@ public final class RequestedRecalls {
     /**
      * Creates the reader of requests.
      *
-     * @param serves whether this agent is the one that serves requests; it is asked only while the index has entries
+     * @param serves whether this agent is the one that serves requests; it is asked only while there is work
      */
     public RequestedRecalls(RecallQueue queue, BooleanSupplier serves) {
         this.queue = queue;
@@ -196,16 +196,18 @@ public final class RequestedRecalls {
         Set<Long> present = new HashSet<>();
         List<User> reading = new ArrayList<>();
         for (long uid = 0; uid <= IndexMark.MAX_NUMBER; uid++) {
-            List<Marked> first = indexes.marked(Marked.first(IndexMark.Kind.STAGE, uid), 1);
-            if (first.isEmpty() || staging.stop.getAsBoolean() || !serves.getAsBoolean()) {
+            uid = nextUser(indexes, uid);
+            if (uid < 0 || staging.stop.getAsBoolean() || !serves.getAsBoolean()) {
                 break;
             }
-            uid = first.getFirst().mark().high();
             present.add(uid);
             User user = users.computeIfAbsent(uid, number -> new User(number, clock.nanoTime()));
             boolean due = (!draining || user.passes == 0) && clock.nanoTime() - user.notBeforeNanos >= 0;
             if (due && (!needsWindow(user) || readWindow(indexes, user))) {
                 reading.add(user);
+            } else if (due && nextUser(indexes, uid) != uid) {
+                // The pass has left no request, so the next one needs no pause.
+                present.remove(uid);
             }
         }
         users.keySet().retainAll(present);
@@ -216,6 +218,22 @@ public final class RequestedRecalls {
             endRequests(indexes);
         }
         return !reading.isEmpty() || !given.isEmpty();
+    }
+
+    /**
+     * Returns the first user from {@code uid} on who has requests, or whose pass has not ended; -1 if there is none. A
+     * search among the requests of a pass would read all that have ended again, after each commit.
+     */
+    private long nextUser(VolumeIndexes indexes, long uid) throws FsException {
+        long inPass = users.values().stream()
+                .filter(user -> user.uid >= uid && user.seen > 0)
+                .mapToLong(user -> user.uid)
+                .min()
+                .orElse(-1);
+        Marked from = Marked.first(IndexMark.Kind.STAGE, uid);
+        List<Marked> first =
+                inPass < 0 ? indexes.marked(from, 1) : inPass == uid ? List.of() : indexes.markedBelow(from, inPass, 1);
+        return first.isEmpty() ? inPass : first.getFirst().mark().high();
     }
 
     /**

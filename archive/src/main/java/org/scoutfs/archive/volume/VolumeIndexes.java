@@ -87,10 +87,22 @@ public interface VolumeIndexes {
      * starting at {@code first}.
      */
     default List<Marked> marked(Marked first, int limit) throws FsException {
+        return markedUpTo(first, -1L, limit);
+    }
+
+    /**
+     * Like {@link #marked}, but only returns marks whose high number is below {@code high}, which must be above that of
+     * {@code first}.
+     */
+    default List<Marked> markedBelow(Marked first, long high, int limit) throws FsException {
+        return markedUpTo(first, Marked.first(first.mark.kind(), high).mark.minor() - 1, limit);
+    }
+
+    private List<Marked> markedUpTo(Marked first, long lastMinor, int limit) throws FsException {
         IndexMark.Kind kind = first.mark.kind();
         return index(
                         new XattrIndexEntry(kind.major(), first.mark.minor(), first.ino),
-                        new XattrIndexEntry(kind.major(), -1L, -1L),
+                        new XattrIndexEntry(kind.major(), lastMinor, -1L),
                         limit)
                 .stream()
                 .map(entry -> new Marked(IndexMark.of(kind, entry.minor()), entry.ino()))

@@ -190,6 +190,28 @@ class RequestedRecallsTest {
     }
 
     @Test
+    void usersBeforeAndAfterOneWithManyRequestsAreServedDuringThatPass() throws Exception {
+        f.run(() -> {
+            List<Long> many = f.released(20, 2 << 20);
+            List<Long> others = f.released(2, 100);
+            f.request(ALICE, many, LoadRequests.NO_PROGRAM);
+            f.storage.delay = _ -> f.pause(2);
+            try (Workers threads = new Workers("stage", 1, f.node.host.threads()::platform)) {
+                queue = new RequestedRecalls(TestContexts.queue(f.staging, threads), () -> true);
+                serveUntilOnline(many.getFirst());
+
+                f.request(ALICE - 1, others.subList(0, 1), LoadRequests.NO_PROGRAM);
+                f.request(BOB, others.subList(1, 2), LoadRequests.NO_PROGRAM);
+                serveUntilOnline(others.getFirst());
+                serveUntilOnline(others.getLast());
+
+                assertThat(f.online(many)).hasSizeLessThan(many.size() / 2);
+                serveUntilOnline(many.getLast());
+            }
+        });
+    }
+
+    @Test
     void aRequestFailsAtOnceWhileOthersAreInFlight() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(3, 2 << 20);

@@ -20,6 +20,8 @@ BENCH_CLASSPATH=unused
 . "$root/bench/programs.sh"
 use_current restic rclone minio
 enter_private 7200 "$@"
+# Without SHA instructions, the figures depend on the library: see docs/tuning.md.
+echo "hashing: $({ grep -o -w -e avx512f -e sha_ni /proc/cpuinfo; ldconfig -p | grep -o -e libcrypto.so.3 -e libIPSec_MB.so.1; } | sort -u | xargs)"
 
 chmod 755 "$work"
 cd "$work"

@@ -233,23 +233,12 @@ final class ObjectsWriter implements StoreWriter {
     }
 
     private List<Started> start(List<Item> group) throws FsException {
-        List<Long> small = group.stream()
-                .filter(file -> copies.isPacked(file.state())
-                        && file.state().offline() == 0
-                        && !file.avoidsDevice()
-                        && !stop.getAsBoolean())
-                .map(Item::ino)
-                .toList();
-        Map<Long, SmallFile> read = new HashMap<>();
-        if (!small.isEmpty()) {
-            volume.readSmall(small, store.recordName()).forEach(file -> read.put(file.ino(), file));
-        }
+        Map<Long, Packer.Small> online = readOnline(group);
         Map<Long, SmallObjects.Contents> released = readReleased(group);
         List<Started> all = new ArrayList<>();
         for (Item file : group) {
-            Packer.Small packed = released.containsKey(file.ino())
-                    ? pack(file, released.get(file.ino()))
-                    : pack(file, read.get(file.ino()));
+            Packer.Small packed =
+                    released.containsKey(file.ino()) ? pack(file, released.get(file.ino())) : online.get(file.ino());
             all.add(new Started(
                     file.ino(),
                     packed == null
@@ -257,6 +246,45 @@ final class ObjectsWriter implements StoreWriter {
                             : CompletableFuture.completedFuture(new ObjectCopies.Step(null, packed))));
         }
         return all;
+    }
+
+    /**
+     * Reads and encodes the small online files of a group with one call. It leaves out those that have to be opened and
+     * copied on their own.
+     */
+    private Map<Long, Packer.Small> readOnline(List<Item> group) throws FsException {
+        Map<Long, Item> small = new LinkedHashMap<>();
+        group.stream()
+                .filter(file -> copies.isPacked(file.state())
+                        && file.state().offline() == 0
+                        && !file.avoidsDevice()
+                        && !stop.getAsBoolean())
+                .forEach(file -> small.put(file.ino(), file));
+        if (small.isEmpty()) {
+            return Map.of();
+        }
+        List<SmallFile> read = volume.readSmall(List.copyOf(small.keySet()), store.recordName()).stream()
+                .filter(file -> isPackable(Objects.requireNonNull(small.get(file.ino())), file))
+                .toList();
+        List<PackWriter.Encoded> objects = PackWriter.encodeAll(
+                read.stream()
+                        .map(file -> Copier.version(file.ino(), VolumeFile.State.of(file)))
+                        .toList(),
+                read.stream()
+                        .map(file -> MemorySegment.ofArray(file.contents()))
+                        .toList());
+        Map<Long, Packer.Small> encoded = new HashMap<>();
+        for (int i = 0; i < read.size(); i++) {
+            SmallFile file = read.get(i);
+            encoded.put(file.ino(), new Packer.Small(file.ino(), VolumeFile.State.of(file), objects.get(i)));
+        }
+        return encoded;
+    }
+
+    private static boolean isPackable(Item item, SmallFile read) {
+        return read.contents().length > 0
+                && read.contents().length <= PackWriter.FILE_BYTES
+                && (!item.unchanged() || read.version() == item.state().version());
     }
 
     /** Reads the small released files of a group from other stores, with one request for neighbours in a pack. */
@@ -298,22 +326,6 @@ final class ObjectsWriter implements StoreWriter {
                         state,
                         PackWriter.encode(Copier.version(item.ino(), state), MemorySegment.ofArray(read.bytes())))
                 : null;
-    }
-
-    /**
-     * Encodes a small file that was read with its group. Returns null if the file has to be opened and copied on its
-     * own.
-     */
-    private static Packer.@Nullable Small pack(Item item, @Nullable SmallFile read) {
-        if (read == null
-                || read.contents().length == 0
-                || read.contents().length > PackWriter.FILE_BYTES
-                || item.unchanged() && read.version() != item.state().version()) {
-            return null;
-        }
-        VolumeFile.State state = VolumeFile.State.of(read);
-        MemorySegment contents = MemorySegment.ofArray(read.contents());
-        return new Packer.Small(item.ino(), state, PackWriter.encode(Copier.version(item.ino(), state), contents));
     }
 
     private void take(long ino, ObjectCopies.Step step) throws IOException {

@@ -24,6 +24,11 @@ public final class Digests {
         }
     }
 
+    /** Whether Java has its own provider of SHA-256. If a site has chosen another one, no library replaces that. */
+    static boolean hasDefaultProvider() {
+        return sha256().getProvider().getName().equals("SUN");
+    }
+
     static byte[] of(MemorySegment part) {
         MessageDigest digest = SystemSha256.create();
         digest.update(part.asByteBuffer());

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.format.Timespec;
 
@@ -61,8 +62,20 @@ public final class PackWriter implements AutoCloseable {
      * store.
      */
     public static Encoded encode(FileVersion file, MemorySegment contents) {
+        return encode(file, contents, Digests.of(contents));
+    }
+
+    /** Builds the objects of many small files, which may be faster than one by one. Both lists have the same order. */
+    public static List<Encoded> encodeAll(List<FileVersion> files, List<MemorySegment> contents) {
+        List<byte[]> digests = SmallDigests.OF_PROCESS.of(contents);
+        return IntStream.range(0, files.size())
+                .mapToObj(i -> encode(files.get(i), contents.get(i), digests.get(i)))
+                .toList();
+    }
+
+    private static Encoded encode(FileVersion file, MemorySegment contents, byte[] digest) {
         int size = (int) contents.byteSize();
-        byte[] table = table(file.ino(), file.version(), contents);
+        byte[] table = table(file.ino(), file.version(), size, digest);
         byte[] bytes = new byte[size + table.length];
         MemorySegment.copy(contents, 0, MemorySegment.ofArray(bytes), 0, size);
         System.arraycopy(table, 0, bytes, size, table.length);
@@ -73,10 +86,10 @@ public final class PackWriter implements AutoCloseable {
     }
 
     /** Returns what follows the contents in the object of a small file: their digest and the footer. */
-    static byte[] table(long ino, long version, MemorySegment contents) {
+    static byte[] table(long ino, long version, long size, byte[] digest) {
         return ByteBuffer.allocate(Digests.BYTES + ObjectFooter.BYTES)
-                .put(Digests.of(contents))
-                .put(new ObjectFooter(ObjectFooter.Form.FULL, contents.byteSize(), ino, version).bytes())
+                .put(digest)
+                .put(new ObjectFooter(ObjectFooter.Form.FULL, size, ino, version).bytes())
                 .array();
     }
 

@@ -134,9 +134,7 @@ public record SmallObjects(List<CopyLocation> locations) {
                     group.readSound(
                             store.storage(),
                             sound,
-                            (now, stored) -> sound.add(
-                                    Objects.requireNonNull(named.get(now)),
-                                    stored.asSlice(0, stored.byteSize() - TABLE_BYTES)));
+                            (now, stored) -> sound.add(Objects.requireNonNull(named.get(now)), contentsOf(stored)));
                 }
             } catch (NoSuchFileException e) {
                 return false;
@@ -198,20 +196,27 @@ public record SmallObjects(List<CopyLocation> locations) {
             throws IOException {
         long start = part(locations.getFirst()).offset();
         MemorySegment all = memory.read(storage, locations.getFirst().object(), start, (int) bytes());
-        for (CopyLocation location : locations) {
-            MemorySegment stored =
-                    all.asSlice(part(location).offset() - start, part(location).bytes());
-            if (isSound(location.name(), stored)) {
-                sound.accept(location, stored);
+        List<MemorySegment> stored = locations.stream()
+                .map(location -> all.asSlice(
+                        part(location).offset() - start, part(location).bytes()))
+                .toList();
+        List<byte[]> digests = SmallDigests.OF_PROCESS.of(
+                stored.stream().map(SmallObjects::contentsOf).toList());
+        for (int i = 0; i < locations.size(); i++) {
+            if (isSound(locations.get(i).name(), stored.get(i), digests.get(i))) {
+                sound.accept(locations.get(i), stored.get(i));
             }
         }
     }
 
-    /** Whether these stored bytes are the object with this name. */
-    private static boolean isSound(ObjectName name, MemorySegment stored) {
+    private static MemorySegment contentsOf(MemorySegment stored) {
+        return stored.asSlice(0, stored.byteSize() - TABLE_BYTES);
+    }
+
+    /** Whether these stored bytes, whose contents have this digest, are the object with this name. */
+    private static boolean isSound(ObjectName name, MemorySegment stored, byte[] digest) {
         long size = stored.byteSize() - TABLE_BYTES;
-        MemorySegment table =
-                MemorySegment.ofArray(PackWriter.table(name.ino(), name.version(), stored.asSlice(0, size)));
+        MemorySegment table = MemorySegment.ofArray(PackWriter.table(name.ino(), name.version(), size, digest));
         return table.mismatch(stored.asSlice(size)) < 0
                 && Digests.hex(Digests.of(table)).equals(name.digest());
     }

@@ -17,6 +17,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
     /** The last bytes of the object: its checksum table and its footer. */
     private final byte[] end;
 
+    private final StoreLink link;
     private final Ahead<MemorySegment> ahead;
     private long expectedEnd;
     private boolean verifies = true;
@@ -42,6 +43,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
     }
 
     private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end, StoreLink link) {
+        this.link = link;
         this.ahead = new Ahead<>(link, new PartsAhead());
         this.bytes = bytes;
         this.footer = footer;
@@ -248,7 +250,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     private MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
         MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
-        while (!fetch(part, read) || verifies && !table.matches(part, Digests.of(read))) {
+        while (!fetch(part, read) || verifies && !hasDigestOf(part, read)) {
             if (!bytes.useReplacement()) {
                 long from = part * ArchiveStore.PART_BYTES;
                 throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "
@@ -256,6 +258,10 @@ public final class StoredObject implements PartSource, AutoCloseable {
             }
         }
         return read;
+    }
+
+    private boolean hasDigestOf(long part, MemorySegment contents) {
+        return GatheredChecks.OF_PROCESS.check(contents, link.running(), digest -> table.matches(part, digest));
     }
 
     /**

@@ -62,8 +62,7 @@ final class SystemSha256 extends MessageDigest {
     }
 
     static MessageDigest create(@Nullable Library library) {
-        MessageDigest ofJava = Digests.sha256();
-        return library != null && ofJava.getProvider().getName().equals("SUN") ? new SystemSha256(library) : ofJava;
+        return library != null && Digests.hasDefaultProvider() ? new SystemSha256(library) : Digests.sha256();
     }
 
     @Override

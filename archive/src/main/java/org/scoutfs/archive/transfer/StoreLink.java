@@ -158,6 +158,16 @@ public final class StoreLink {
         }
     }
 
+    /** Returns how many transfers are in flight now. */
+    public int running() {
+        lock.lock();
+        try {
+            return running;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /**
      * Waits for a slot: the right to run one transfer with the given amount of memory. Callers that wait here have
      * priority over those of {@link #tryTake}, unless a program waits for the latter.

@@ -154,6 +154,15 @@ final class Sha256Lanes {
 
     /** Returns the digests of at most {@link #LANES} inputs. Native inputs must stay allocated until then. */
     List<byte[]> digests(List<MemorySegment> inputs) {
+        try {
+            return runJobs(inputs);
+        } finally {
+            Reference.reachabilityFence(inputs);
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    private List<byte[]> runJobs(List<MemorySegment> inputs) {
         // Copy first: if memory runs out, the library must not be left with jobs.
         long[] addresses = new long[inputs.size()];
         Arrays.setAll(addresses, lane -> addressOf(inputs.get(lane), lane));
@@ -173,8 +182,6 @@ final class Sha256Lanes {
             results.add(
                     digests.asSlice((long) lane * Digests.BYTES, Digests.BYTES).toArray(JAVA_BYTE));
         }
-        Reference.reachabilityFence(inputs);
-        Reference.reachabilityFence(this);
         return results;
     }
 

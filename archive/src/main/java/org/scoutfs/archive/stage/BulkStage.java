@@ -1,6 +1,7 @@
 package org.scoutfs.archive.stage;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,6 +41,10 @@ public final class BulkStage implements AutoCloseable {
     private static final int BATCH = 32_768;
 
     private static final int FACTS = 1024;
+
+    /** The calls for facts that run at once. More would keep their facts in memory, and slow down the compiler. */
+    private static final int CALLS_AHEAD = 4;
+
     private static final RecallQueue.Capacity CAPACITY = new RecallQueue.Capacity(0, 32);
     private static final int MAX_ATTEMPTS = 5;
     private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -215,12 +220,15 @@ public final class BulkStage implements AutoCloseable {
      */
     private List<OfflineFile> offline(List<Long> inos) throws FsException, IOException, InterruptedException {
         Queue<Long> unreadable = new ConcurrentLinkedQueue<>();
-        List<Future<List<OfflineFile>>> reading = new ArrayList<>();
+        Queue<Future<List<OfflineFile>>> reading = new ArrayDeque<>();
+        List<OfflineFile> offline = new ArrayList<>();
         for (int from = 0; from < inos.size(); from += FACTS) {
+            if (reading.size() == CALLS_AHEAD) {
+                offline.addAll(Tasks.await(reading.remove()));
+            }
             List<Long> some = inos.subList(from, Math.min(inos.size(), from + FACTS));
             reading.add(threads.submit(() -> plan(some, (ino, _) -> unreadable.add(ino))));
         }
-        List<OfflineFile> offline = new ArrayList<>();
         for (Future<List<OfflineFile>> some : reading) {
             offline.addAll(Tasks.await(some));
         }

@@ -30,7 +30,11 @@ public final class Digests {
     }
 
     static byte[] of(MemorySegment part) {
-        MessageDigest digest = SystemSha256.create();
+        return of(part, SystemSha256.create());
+    }
+
+    /** Hashes with an empty digest that the caller uses again, because creating one costs as much as a short input. */
+    static byte[] of(MemorySegment part, MessageDigest digest) {
         digest.update(part.asByteBuffer());
         return digest.digest();
     }

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.store;
 
 import java.lang.foreign.MemorySegment;
+import java.security.MessageDigest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
@@ -33,8 +34,9 @@ final class SmallDigests {
             hashInGroups(lanes, inputs, digests);
             spare.add(lanes);
         }
+        MessageDigest single = SystemSha256.create();
         return IntStream.range(0, digests.length)
-                .mapToObj(i -> digests[i] == null ? Digests.of(inputs.get(i)) : digests[i])
+                .mapToObj(i -> digests[i] == null ? Digests.of(inputs.get(i), single) : digests[i])
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.NoSuchFileException;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -202,8 +203,9 @@ public record SmallObjects(List<CopyLocation> locations) {
                 .toList();
         List<byte[]> digests = SmallDigests.OF_PROCESS.of(
                 stored.stream().map(SmallObjects::contentsOf).toList());
+        MessageDigest ofTables = SystemSha256.create();
         for (int i = 0; i < locations.size(); i++) {
-            if (isSound(locations.get(i).name(), stored.get(i), digests.get(i))) {
+            if (isSound(locations.get(i).name(), stored.get(i), digests.get(i), ofTables)) {
                 sound.accept(locations.get(i), stored.get(i));
             }
         }
@@ -214,11 +216,11 @@ public record SmallObjects(List<CopyLocation> locations) {
     }
 
     /** Whether these stored bytes, whose contents have this digest, are the object with this name. */
-    private static boolean isSound(ObjectName name, MemorySegment stored, byte[] digest) {
+    private static boolean isSound(ObjectName name, MemorySegment stored, byte[] digest, MessageDigest ofTables) {
         long size = stored.byteSize() - TABLE_BYTES;
         MemorySegment table = MemorySegment.ofArray(PackWriter.table(name.ino(), name.version(), size, digest));
         return table.mismatch(stored.asSlice(size)) < 0
-                && Digests.hex(Digests.of(table)).equals(name.digest());
+                && Digests.hex(Digests.of(table, ofTables)).equals(name.digest());
     }
 
     /** Reads a small object by itself, as a recall would, and returns it ready for a new pack. */

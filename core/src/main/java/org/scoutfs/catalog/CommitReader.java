@@ -26,6 +26,9 @@ final class CommitReader {
     /** Inodes whose leaves are read ahead where few are wanted. */
     private static final int READAHEAD_INODES = 16;
 
+    /** Neighbours share leaves, so all inodes within this many numbers are read ahead too. */
+    private static final int READAHEAD_NUMBERS = 256;
+
     private static final int NEIGHBOURS = 8;
 
     /** Inodes whose blocks in log trees are read before the first of them is given. */
@@ -119,8 +122,9 @@ final class CommitReader {
 
     private void give(long[] inos, int count, CommittedItems items, InodeReader inodes)
             throws FsException, IOException {
-        for (int i = 0; i < Math.min(READAHEAD_INODES, count); i++) {
-            readahead(inos, i, items);
+        int ahead = 0;
+        while (ahead < Math.min(READAHEAD_INODES, count)) {
+            readahead(inos, ahead++, items);
         }
         // The last ones of a busy volume are those that change all the time. Giving one takes longer than the blocks of
         // the next may last.
@@ -128,8 +132,10 @@ final class CommitReader {
             items.loadChanges(inos[i]);
         }
         for (int i = 0; i < count; i++) {
-            if (i + READAHEAD_INODES < count) {
-                readahead(inos, i + READAHEAD_INODES, items);
+            while (ahead < count
+                    && (ahead <= i + READAHEAD_INODES
+                            || Long.compareUnsigned(inos[ahead] - inos[i], READAHEAD_NUMBERS) < 0)) {
+                readahead(inos, ahead++, items);
             }
             if (items.seekInode(inos[i])) {
                 place.give(inos[i], inodes.give());

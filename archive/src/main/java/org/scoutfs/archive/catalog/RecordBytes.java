@@ -1,6 +1,5 @@
 package org.scoutfs.archive.catalog;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,51 +31,56 @@ final class RecordBytes {
 
     /** @param inColumns false for a block that is not compressed, and so gains nothing by columns */
     static byte[] encode(List<CatalogRecord> records, boolean inColumns) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(1 << 17);
+        ByteBuffer numbers = ByteBuffer.allocate((records.size() + 1) * OVERHEAD);
         int width = records.stream()
                 .filter(record -> inColumns && record.kind() == Kind.INODE)
                 .mapToInt(record -> record.value().length)
                 .min()
                 .orElse(0);
-        putNumber(out, records.size());
-        putNumber(out, width);
+        putNumber(numbers, records.size());
+        putNumber(numbers, width);
         long ino = 0;
+        int valueBytes = 0;
         for (CatalogRecord record : records) {
-            putNumber(out, code(record.kind()));
-            putNumber(out, record.ino() - ino);
-            putNumber(out, record.part());
-            putNumber(out, record.value().length);
+            putNumber(numbers, code(record.kind()));
+            putNumber(numbers, record.ino() - ino);
+            putNumber(numbers, record.part());
+            putNumber(numbers, record.value().length);
             ino = record.ino();
+            valueBytes += record.value().length;
         }
+        ByteBuffer out = ByteBuffer.allocate(numbers.position() + valueBytes).put(numbers.flip());
         putColumns(out, records, width);
         for (CatalogRecord record : records) {
             int from = record.kind() == Kind.INODE ? width : 0;
-            out.write(record.value(), from, record.value().length - from);
+            out.put(record.value(), from, record.value().length - from);
         }
-        return out.toByteArray();
+        return out.array();
     }
 
-    private static void putColumns(ByteArrayOutputStream out, List<CatalogRecord> records, int width) {
+    @SuppressWarnings("ByteBufferBackingArray") // The caller has allocated the buffer.
+    private static void putColumns(ByteBuffer out, List<CatalogRecord> records, int width) {
         byte[][] inodes = records.stream()
                 .filter(record -> record.kind() == Kind.INODE)
                 .map(CatalogRecord::value)
                 .toArray(byte[][]::new);
-        byte[] columns = new byte[width * inodes.length];
+        byte[] bytes = out.array();
+        int columns = out.position();
         for (int row = 0; row < inodes.length; row++) {
             for (int i = 0; i < width; i++) {
-                columns[i * inodes.length + row] = inodes[row][i];
+                bytes[columns + i * inodes.length + row] = inodes[row][i];
             }
         }
-        out.writeBytes(columns);
+        out.position(columns + width * inodes.length);
     }
 
-    private static void putNumber(ByteArrayOutputStream out, long number) {
+    private static void putNumber(ByteBuffer out, long number) {
         long rest = number;
         while ((rest & ~0x7fL) != 0) {
-            out.write((int) rest | 0x80);
+            out.put((byte) (rest | 0x80));
             rest >>>= 7;
         }
-        out.write((int) rest);
+        out.put((byte) rest);
     }
 
     /**

@@ -3,18 +3,19 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.format.Le;
 
 /**
  * Writes sorted records as a segment. Each block of records gets an entry in a block of level 1, each full block of
- * level 1 an entry in a block of level 2, and so on. So the writer keeps one block per level in memory, and the one
- * that is being compressed. Not thread-safe.
+ * level 1 an entry in a block of level 2, and so on. So the writer keeps one block per level in memory, and the few
+ * that are being compressed. Not thread-safe.
  */
 final class SegmentWriter {
     /** The size limit of a block before compression. */
@@ -22,6 +23,9 @@ final class SegmentWriter {
 
     /** The length of the value that locates a block: offset u64, length u32. */
     static final int EXTENT_BYTES = 12;
+
+    /** The blocks that are compressed at once. Compressing one takes longer than adding the records of the next. */
+    private static final int MAX_PACKING = 3;
 
     /** Receives the bytes of a segment in order. */
     @FunctionalInterface
@@ -35,7 +39,7 @@ final class SegmentWriter {
     private final int blockBytes;
     private final List<Level> levels = new ArrayList<>();
     private final Executor compressor;
-    private @Nullable CompletableFuture<Packed> packing;
+    private final Queue<CompletableFuture<Packed>> packing = new ArrayDeque<>();
     private long position;
     private long records;
     private long unpacked;
@@ -100,9 +104,9 @@ final class SegmentWriter {
         Level to = levels.get(level);
         if (to.bytes > 0 && to.bytes + size(record) > blockBytes) {
             if (level == 0) {
-                writePacking();
+                writePacked(MAX_PACKING - 1);
                 List<CatalogRecord> full = to.take();
-                packing = CompletableFuture.supplyAsync(() -> pack(full, 0), compressor);
+                packing.add(CompletableFuture.supplyAsync(() -> pack(full, 0), compressor));
             } else {
                 add(level + 1, write(level));
             }
@@ -115,10 +119,10 @@ final class SegmentWriter {
         return new Packed(full.getFirst(), PackedBlock.pack(full, level, effort));
     }
 
-    private void writePacking() throws IOException {
-        if (packing != null) {
-            add(1, write(packing.join()));
-            packing = null;
+    /** Writes the oldest of the blocks that are being compressed, until at most {@code left} remain. */
+    private void writePacked(int left) throws IOException {
+        while (packing.size() > left) {
+            add(1, write(packing.remove().join()));
         }
     }
 
@@ -141,7 +145,7 @@ final class SegmentWriter {
 
     /** Writes the remaining blocks and the trailer. At least one record must have been added. */
     Segment finish() throws IOException {
-        writePacking();
+        writePacked(0);
         CatalogRecord root = write(0);
         for (int level = 1; level < levels.size(); level++) {
             add(level, root);

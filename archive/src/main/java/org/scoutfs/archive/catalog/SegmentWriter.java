@@ -68,7 +68,7 @@ final class SegmentWriter {
         this(sink, id, effort, BLOCK_BYTES, Runnable::run);
     }
 
-    /** @param compressor compresses each full block of records while the caller adds those of the next one */
+    /** @param compressor compresses full blocks of records while the caller adds further records */
     SegmentWriter(Sink sink, long id, int effort, int blockBytes, Executor compressor) {
         this.compressor = compressor;
         this.sink = sink;

@@ -17,6 +17,7 @@ final class GatedDevice implements BlockDevice {
     final AtomicInteger flushes = new AtomicInteger();
     final CountDownLatch writeArrived = new CountDownLatch(1);
     volatile boolean failWrites;
+    volatile boolean failFlushes;
     volatile @Nullable CountDownLatch writeGate;
 
     GatedDevice(long bytes) {
@@ -82,8 +83,11 @@ final class GatedDevice implements BlockDevice {
     }
 
     @Override
-    public void flush() {
+    public void flush() throws DeviceException {
         flushes.incrementAndGet();
+        if (failFlushes) {
+            throw new DeviceException("data", "flush", 0, 0, Errno.EIO.number());
+        }
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Credentials;
+import org.scoutfs.fs.XattrEdit;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.Vfs;
 
@@ -76,9 +77,18 @@ public record RecordChange(
         return changes;
     }
 
+    XattrEdit edit() {
+        return new XattrEdit(
+                NameText.encode(name), NameText.encode(value), true, former == null ? null : NameText.encode(former));
+    }
+
+    boolean hasItsVersion(Vfs vfs) throws FsException {
+        return version == ANY_VERSION || vfs.getVersions(ino).dataVersion() == version;
+    }
+
     /** Makes the change to an inode that is in use. Returns false if its data version or its attribute is another. */
     public boolean apply(Vfs vfs, Credentials who) throws FsException {
-        return (version == ANY_VERSION || vfs.getVersions(ino).dataVersion() == version)
+        return hasItsVersion(vfs)
                 && vfs.compareAndSetXattr(
                         who,
                         ino,

@@ -31,6 +31,9 @@ public final class BtreeMerge {
     /** Leaves that one step makes at most, so that {@link Limits#allocatorLow()} blocks are enough for it. */
     private static final int LEAVES_AT_ONCE = 4;
 
+    /** Leaves of the merged tree that are read at the same time. */
+    private static final int READAHEAD_LEAVES = 8;
+
     /**
      * Where a merge has to stop.
      *
@@ -127,6 +130,7 @@ public final class BtreeMerge {
         LeafChanges changes = new LeafChanges(tree, LeafChanges.Policy.MERGE, LEAVES_AT_ONCE);
         int options = subtree ? DirtyTree.SUBTREE : 0;
         boolean join = false;
+        int ahead = 0;
         for (int i = 0; i < window.size(); ) {
             Key key = window.key(i);
             if (stop || mustStop(limits)) {
@@ -154,12 +158,28 @@ public final class BtreeMerge {
                 join = true;
                 continue;
             }
+            ahead = i < ahead ? ahead : readahead(tree, window, i);
             i += changes.apply(leaf, window, i, scratch);
             count(changes.done());
             join = changes.done().joinFirst;
             stop = !join && triggers.fire(TRIGGER_FORCE_PARTIAL);
         }
         return null;
+    }
+
+    /** Starts reading the next leaves that get items, and returns the first item that belongs into a later leaf. */
+    private static int readahead(DirtyTree tree, MergeWindow window, int from) {
+        int item = from;
+        for (int leaves = 0; leaves < READAHEAD_LEAVES && item < window.size(); leaves++) {
+            Key last = tree.readahead(window.key(item));
+            if (last == null) {
+                break;
+            }
+            while (item < window.size() && window.key(item).compareTo(last) <= 0) {
+                item++;
+            }
+        }
+        return item;
     }
 
     private boolean mustStop(Limits limits) {

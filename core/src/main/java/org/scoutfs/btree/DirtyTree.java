@@ -138,6 +138,22 @@ final class DirtyTree {
         }
     }
 
+    /**
+     * Starts reading the leaf of a key, if that has the same parent as the leaf of the last walk.
+     *
+     * @return the last key that belongs into that leaf; null if it has another parent
+     */
+    @Nullable
+    Key readahead(Key key) {
+        MemorySegment parent = leafParent;
+        int link = parent == null ? 0 : Node.ceiling(parent, key);
+        if (parent == null || link == 0) {
+            return null;
+        }
+        cache.readahead(Node.childBlkno(parent, link));
+        return Node.key(parent, link);
+    }
+
     /** As {@link #walk}, but null after a split or join: the walk is to start again. */
     private @Nullable MemorySegment descend(Key key, int valueLength, int options) throws FsException {
         MemorySegment parent = null;

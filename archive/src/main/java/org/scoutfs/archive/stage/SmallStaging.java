@@ -29,7 +29,7 @@ import org.scoutfs.error.FsException;
  */
 public final class SmallStaging {
     /** The maximum number of files in one call to the mount. */
-    private static final int CALL_FILES = 256;
+    private static final int CALL_FILES = 512;
 
     private static final int CALL_BYTES = 2 << 20;
 

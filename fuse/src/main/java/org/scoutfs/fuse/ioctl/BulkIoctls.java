@@ -75,10 +75,15 @@ final class BulkIoctls {
         CallerNames names = c.isAdministrator() && !order.isOfUsers()
                 ? CallerNames.UNCOVERED
                 : CallerNames.without(c.vfs(), c.descriptors().mountPoints(c.u32(36), c.ino()));
-        MemorySegment in = MemorySegment.ofArray(new byte[(int) inBytes]);
+        boolean stages = order == BulkOrder.STAGE_FILES || order == BulkOrder.STAGE_AND_MARK;
+        byte[] buffer = stages ? StageBuffers.take((int) inBytes) : new byte[(int) inBytes];
+        MemorySegment in = MemorySegment.ofArray(buffer).asSlice(0, inBytes);
         c.memory().read(c.u64(0), in);
         MemorySegment out = MemorySegment.ofArray(new byte[(int) outBytes]);
         int used = order.run(c.vfs(), c.who(), names, c.ino(), in, out);
+        if (stages) {
+            StageBuffers.giveBack(buffer);
+        }
         if (commits(order)) {
             c.vfs().fsync(Vfs.ROOT_INO);
         }

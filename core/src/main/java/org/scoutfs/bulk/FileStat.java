@@ -1,6 +1,8 @@
 package org.scoutfs.bulk;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
 import org.scoutfs.format.Le;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Attributes;
@@ -41,6 +43,8 @@ public record FileStat(
         long project) {
     static final int SIZE = 88;
 
+    private static final ValueLayout.OfLong WORD = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
     public static final FileStat NONE = new FileStat(0, 0, 0, 0, Timespec.ZERO, Timespec.ZERO, 0, 0, 0, 0, 0, 0);
 
     static FileStat of(Attributes a) {
@@ -59,20 +63,27 @@ public record FileStat(
                 a.project());
     }
 
+    /** Copies all words at once, because a short command pays much for each access to a segment. */
     static FileStat read(MemorySegment from, long at) {
+        long[] words = new long[SIZE / Long.BYTES];
+        MemorySegment.copy(from, WORD, at, words, 0, words.length);
         return new FileStat(
-                Le.i32(from, at),
-                Le.i32(from, at + 4),
-                Le.i32(from, at + 8),
-                Le.i32(from, at + 12),
-                new Timespec(Le.u64(from, at + 16), Le.i32(from, at + 32)),
-                new Timespec(Le.u64(from, at + 24), Le.i32(from, at + 36)),
-                Le.i32(from, at + 40),
-                Le.u64(from, at + 48),
-                Le.u64(from, at + 56),
-                Le.u64(from, at + 64),
-                Le.u64(from, at + 72),
-                Le.u64(from, at + 80));
+                (int) words[0],
+                high(words[0]),
+                (int) words[1],
+                high(words[1]),
+                new Timespec(words[2], (int) words[4]),
+                new Timespec(words[3], high(words[4])),
+                (int) words[5],
+                words[6],
+                words[7],
+                words[8],
+                words[9],
+                words[10]);
+    }
+
+    private static int high(long word) {
+        return (int) (word >>> Integer.SIZE);
     }
 
     void write(MemorySegment to, long at) {

@@ -15,6 +15,9 @@ public record SimpleCredentials(int uid, int gid, Set<Integer> groups, int umask
         implements Credentials {
     private static final int USUAL_UMASK = 022;
 
+    private static final SimpleCredentials ROOT =
+            new SimpleCredentials(0, 0, Set.of(), USUAL_UMASK, Set.of(Capability.values()));
+
     public SimpleCredentials {
         groups = Set.copyOf(groups);
         capabilities = Set.copyOf(capabilities);
@@ -22,7 +25,7 @@ public record SimpleCredentials(int uid, int gid, Set<Integer> groups, int umask
 
     /** The superuser with all capabilities and umask 022. */
     public static SimpleCredentials root() {
-        return new SimpleCredentials(0, 0, Set.of(), USUAL_UMASK, Set.of(Capability.values()));
+        return ROOT;
     }
 
     /** A user without capabilities. */

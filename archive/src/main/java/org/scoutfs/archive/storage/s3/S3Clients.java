@@ -91,7 +91,7 @@ final class S3Clients {
 
     private S3Client client(ExecutionInterceptor observer, HostClock clock) throws IOException {
         URI endpoint = endpoint();
-        SSLSocketFactory tls = TrustedCertificates.sockets(settings.caBundle());
+        SSLSocketFactory tls = new BufferedTls(TrustedCertificates.sockets(settings.caBundle()));
         Function<URI, SdkHttpClient> clients = server -> new WriteTimeout(
                 new JdkHttp(tls, Proxies.of(server, environment), environment.timeout()), environment.timeout());
         String region = region(endpoint);

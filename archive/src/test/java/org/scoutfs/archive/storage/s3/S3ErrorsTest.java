@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -180,6 +181,17 @@ class S3ErrorsTest extends S3Fixture {
                 storage.put("a", new byte[1]);
                 assertThat(storage.get("a")).hasSize(1);
             }
+        }
+    }
+
+    @Test
+    void aTrustedCertificateOfAnotherHostIsRefused() throws Exception {
+        SiteCertificate certificate = SiteCertificate.make(dir);
+        try (FaultyServer secure = new FaultyServer(server, certificate.sockets())) {
+            client.at(URI.create("https://localhost:" + secure.endpoint().getPort()));
+            assertThat(failure(this.store + "?ca-bundle=" + certificate.bundle()))
+                    .contains("certificate")
+                    .contains("localhost");
         }
     }
 }

@@ -31,7 +31,9 @@ final class RecallWork implements AutoCloseable {
     /** While a program waits, the poll interval is divided by at least this factor. */
     private static final int BUSY_POLL_FACTOR = 10;
 
-    private static final long QUEUE_MS = 250;
+    /** The pause between two polls for stage requests. A poll reads the mount's cache, and takes no cluster lock. */
+    private static final long QUEUE_MS = 100;
+
     private static final String REQUESTS_FAIL = "cannot serve the stage requests of users";
 
     /**

@@ -97,8 +97,8 @@ final class Attributes {
         }
         try {
             expectNoXattr(inode, "system.posix_acl_access", PAGE_BYTES);
-            // Linux 7.3 never keeps the ACL of the root, which is made before INIT has settled POSIX_ACL.
-            inode.aclKnown |= inode.aclAsker == task && !(sb.isLinux73 && inode.nodeId == Inodes.ROOT);
+            // The root is made before INIT has settled POSIX_ACL.
+            inode.aclKnown |= inode.aclAsker == task && (sb.keepsAclOfRoot || inode.nodeId != Inodes.ROOT);
         } finally {
             if (inode.aclAsker == task) {
                 inode.aclAsker = null;

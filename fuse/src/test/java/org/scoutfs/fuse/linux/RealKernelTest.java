@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -48,16 +51,21 @@ class RealKernelTest {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             System.out.println(kind + ", seed " + seed);
             ComparedRun run = new ComparedRun(kind, seed, CALLS);
-            List<String> model = run.onModel(version, kernel -> {
-                kernel.protectHardLinks(protectsHardLinks);
-                if (RELEASE.equals(NEWER_RELEASE)) {
-                    kernel.behaveAsLinux73();
-                }
-            });
-            String difference = difference(run.onThisMachine(program, mountPoint), model);
+            // Stable kernels have changed this within a release, so the version does not tell which model applies.
+            List<List<String>> models = new ArrayList<>();
+            for (boolean keepsAclOfRoot : List.of(true, false)) {
+                models.add(run.onModel(version, kernel -> {
+                    kernel.protectHardLinks(protectsHardLinks);
+                    kernel.keepAclOfRoot(keepsAclOfRoot);
+                    if (RELEASE.equals(NEWER_RELEASE)) {
+                        kernel.behaveAsLinux73();
+                    }
+                }));
+            }
+            String difference = differenceToNearest(run.onThisMachine(program, mountPoint), models);
             for (int attempt = 1; attempt < ATTEMPTS && !difference.isEmpty(); attempt++) {
                 System.out.println("once more, after " + difference);
-                difference = difference(run.onThisMachine(program, mountPoint), model);
+                difference = differenceToNearest(run.onThisMachine(program, mountPoint), models);
             }
             assertThat(difference)
                     .withFailMessage("%s, seed %d: %s", kind, seed, difference)
@@ -72,6 +80,13 @@ class RealKernelTest {
             }
         }
         return RELEASE.equals(NEWER_RELEASE) ? LinuxVersion.V6_18 : null;
+    }
+
+    /** Returns the difference to the model that agrees for longest; empty if one model agrees in all calls. */
+    private static String differenceToNearest(List<String> real, List<List<String>> models) {
+        Comparator<List<String>> byAgreement = Comparator.comparingLong(
+                model -> Integer.toUnsignedLong(Arrays.mismatch(real.toArray(), model.toArray())));
+        return difference(real, Collections.max(models, byAgreement));
     }
 
     /** The first call that differs, after those before it; empty if none does. */

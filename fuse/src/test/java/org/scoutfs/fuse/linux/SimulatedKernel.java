@@ -124,6 +124,10 @@ public final class SimulatedKernel implements Kernel {
         sb.isLinux73 = true;
     }
 
+    void keepAclOfRoot(boolean keeps) {
+        sb.keepsAclOfRoot = keeps;
+    }
+
     /** Inode numbers of files with copies of pages that a truncation or a sync keeps from being sent. */
     public List<Long> suspendedWriteBacks() {
         return sb.inodes.all().stream()

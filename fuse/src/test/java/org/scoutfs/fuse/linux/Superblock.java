@@ -30,6 +30,9 @@ final class Superblock {
     /** For the comparison on such a machine: 6.18 with what Linux 7.3 was seen to do otherwise. */
     boolean isLinux73;
 
+    /** Linux 7.3 and 6.18.44 never keep the ACL of the mount's root. */
+    boolean keepsAclOfRoot = true;
+
     /** Files and directories that a descriptor or a mapping keeps open. */
     int openFiles;
 

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,10 +44,25 @@ class LauncherClassPathTest {
         ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("SCOUTFS_"));
         builder.environment().put("SCOUTFS_JAVA_HOME", tree.resolve("java").toString());
+        if (Files.exists(tree.resolve("maven"))) {
+            builder.environment().put("SCOUTFS_DEV", "1");
+            builder.environment().put("PATH", tree.resolve("maven") + ":" + System.getenv("PATH"));
+        }
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;
+    }
+
+    /** Maven does not write the jar of app again if only another module has changed. */
+    @Test
+    void aRebuildCountsAlthoughAnOlderBuildHasTheNewerJar() throws IOException, InterruptedException {
+        Files.setLastModifiedTime(write("app/target/quick/scoutfs-app-1.jar", ""), FileTime.fromMillis(1000));
+        Files.setLastModifiedTime(tree.resolve("app/target/scoutfs-app-1.jar"), FileTime.fromMillis(2000));
+        write("core/src/main/Changed.java", "");
+        Files.setPosixFilePermissions(write("maven/mvn", "#!/bin/sh\n"), PosixFilePermissions.fromString("rwx------"));
+
+        assertThat(launch("df")).contains("quick/scoutfs-app-1.jar");
     }
 
     /** An archive of classes that was made with more jars would be of no use to the other commands. */

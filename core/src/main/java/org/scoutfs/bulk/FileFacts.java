@@ -5,7 +5,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -67,7 +66,7 @@ public record FileFacts(
     }
 
     public FileFacts {
-        attributes = Map.copyOf(attributes);
+        attributes = FactAttributes.of(attributes);
         links = List.copyOf(links);
     }
 
@@ -127,9 +126,8 @@ public record FileFacts(
 
     /** Returns these facts with one more attribute. */
     public FileFacts with(String name, String value) {
-        Map<String, String> all = new HashMap<>(attributes);
-        all.put(name, value);
-        return new FileFacts(stat, version, metaSeq, ctime, all, links);
+        return new FileFacts(
+                stat, version, metaSeq, ctime, FactAttributes.of(attributes).with(name, value), links);
     }
 
     /** Returns these facts as they will be when all offline blocks are staged. */
@@ -139,15 +137,7 @@ public record FileFacts(
 
     /** Its places in one index. */
     public List<IndexMark> marks(IndexMark.Kind kind) {
-        List<IndexMark> marks = new ArrayList<>();
-        attributes.forEach((name, _) -> {
-            IndexMark mark = kind.parse(name);
-            if (mark != null) {
-                marks.add(mark);
-            }
-        });
-        marks.sort((a, b) -> Long.compareUnsigned(a.minor(), b.minor()));
-        return marks;
+        return FactAttributes.of(attributes).marks(kind);
     }
 
     public byte[] encode() {
@@ -193,10 +183,7 @@ public record FileFacts(
         Timespec ctime = new Timespec(from.getLong(), from.getInt());
         int attributeCount = from.getInt();
         int linkCount = from.getInt();
-        Map<String, String> attributes = new HashMap<>();
-        for (int i = 0; i < attributeCount; i++) {
-            attributes.put(WireText.read(from), WireText.read(from));
-        }
+        Map<String, String> attributes = FactAttributes.read(from, attributeCount);
         List<Link> links = new ArrayList<>();
         for (int i = 0; i < linkCount; i++) {
             links.add(new Link(from.getLong(), WireText.read(from)));

@@ -22,6 +22,8 @@ import org.scoutfs.error.FsException;
  * @param marks the changes to the same file that are made if it gets the record
  */
 public record NewRecord(RecordChange change, boolean onlyIfBare, List<AttributeChange> marks) {
+    private static final int USUAL_BYTES = 512;
+
     public NewRecord {
         marks = List.copyOf(marks);
         for (AttributeChange mark : marks) {
@@ -36,7 +38,7 @@ public record NewRecord(RecordChange change, boolean onlyIfBare, List<AttributeC
     }
 
     public static byte[] encode(List<NewRecord> records) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream out = new ByteArrayOutputStream(records.size() * USUAL_BYTES);
         for (NewRecord record : records) {
             record.change.write(out);
             out.write(record.onlyIfBare ? 1 : 0);

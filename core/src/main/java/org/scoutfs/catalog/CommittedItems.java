@@ -107,8 +107,10 @@ final class CommittedItems implements AutoCloseable {
     }
 
     private void step(Key from) throws FsException {
-        for (TreeCursor tree : present) {
-            if (from.equals(tree.key())) {
+        for (int i = 0; i < present.size(); i++) {
+            TreeCursor tree = present.get(i);
+            Key at = tree.key();
+            if (at != null && at.compareTo(from) == 0) {
                 tree.next();
             }
         }
@@ -118,7 +120,8 @@ final class CommittedItems implements AutoCloseable {
         while (true) {
             TreeCursor found = null;
             Key least = Key.MAX;
-            for (TreeCursor tree : present) {
+            for (int i = 0; i < present.size(); i++) {
+                TreeCursor tree = present.get(i);
                 Key at = tree.key();
                 if (at == null) {
                     continue;

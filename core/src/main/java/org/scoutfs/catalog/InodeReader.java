@@ -102,7 +102,7 @@ final class InodeReader {
      */
     private int part(long ino, Key key, byte[] all, int done) throws FsException {
         int expected = Math.min(Limits.ITEM_VALUE_MAX, all.length - done);
-        if (!items.isAt(ino, key.type()) || !items.key().equals(key) || items.valueLength() != expected) {
+        if (!items.isAt(ino, key.type()) || items.key().compareTo(key) != 0 || items.valueLength() != expected) {
             throw damaged(ino, "there is no item " + key + " of " + expected + " bytes");
         }
         MemorySegment.copy(items.block(), ValueLayout.JAVA_BYTE, items.valueOffset(), all, done, expected);

@@ -16,6 +16,7 @@ public record IndexMark(Kind kind, long high, long low) {
     /** The second number of the release request for a file that is staged only to be copied into a store. */
     public static final long FOR_COPY = 1;
 
+    private static final Kind[] KINDS = Kind.values();
     private static final String MAX_MINOR = Long.toUnsignedString(-1);
 
     /** The indexes, and what their numbers are. */
@@ -53,7 +54,9 @@ public record IndexMark(Kind kind, long high, long low) {
 
         /** Null if this is the name of no mark of this kind. */
         public @Nullable IndexMark parse(String name) {
-            if (!name.startsWith(prefix)) {
+            // All prefixes begin alike, so the comparison begins where they differ.
+            int own = Marks.INDEX.length();
+            if (name.length() <= own || name.charAt(own) != prefix.charAt(own) || !name.startsWith(prefix)) {
                 return null;
             }
             long number = 0;
@@ -85,7 +88,7 @@ public record IndexMark(Kind kind, long high, long low) {
 
     /** Null if this is the name of no such mark. */
     public static @Nullable IndexMark parse(String name) {
-        for (Kind kind : Kind.values()) {
+        for (Kind kind : KINDS) {
             IndexMark mark = kind.parse(name);
             if (mark != null) {
                 return mark;

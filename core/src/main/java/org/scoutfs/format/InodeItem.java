@@ -103,28 +103,30 @@ public final class InodeItem {
      */
     public static InodeItem read(MemorySegment seg, long off, int length) {
         checkLength(length);
+        // One access to the segment is much faster than one for each field, until the second compiler has run.
+        long[] words = Le.longs(seg, off, length / Long.BYTES);
         InodeItem inode = new InodeItem();
-        inode.size = Le.u64(seg, off + FILE_SIZE);
-        inode.metaSeq = Le.u64(seg, off + META_SEQ);
-        inode.dataSeq = Le.u64(seg, off + DATA_SEQ);
-        inode.dataVersion = Le.u64(seg, off + DATA_VERSION);
-        inode.onlineBlocks = Le.u64(seg, off + ONLINE_BLOCKS);
-        inode.offlineBlocks = Le.u64(seg, off + OFFLINE_BLOCKS);
-        inode.nextReaddirPos = Le.u64(seg, off + NEXT_READDIR_POS);
-        inode.nextXattrId = Le.u64(seg, off + NEXT_XATTR_ID);
-        inode.version = Le.u64(seg, off + VERSION);
-        inode.nlink = Le.i32(seg, off + NLINK);
-        inode.uid = Le.i32(seg, off + UID);
-        inode.gid = Le.i32(seg, off + GID);
-        inode.mode = Le.i32(seg, off + MODE);
-        inode.rdev = Le.i32(seg, off + RDEV);
-        inode.flags = Le.i32(seg, off + FLAGS);
-        inode.atime = Timespec.read(seg, off + ATIME);
-        inode.ctime = Timespec.read(seg, off + CTIME);
-        inode.mtime = Timespec.read(seg, off + MTIME);
-        inode.crtime = Timespec.read(seg, off + CRTIME);
+        inode.size = words[FILE_SIZE / Long.BYTES];
+        inode.metaSeq = words[META_SEQ / Long.BYTES];
+        inode.dataSeq = words[DATA_SEQ / Long.BYTES];
+        inode.dataVersion = words[DATA_VERSION / Long.BYTES];
+        inode.onlineBlocks = words[ONLINE_BLOCKS / Long.BYTES];
+        inode.offlineBlocks = words[OFFLINE_BLOCKS / Long.BYTES];
+        inode.nextReaddirPos = words[NEXT_READDIR_POS / Long.BYTES];
+        inode.nextXattrId = words[NEXT_XATTR_ID / Long.BYTES];
+        inode.version = words[VERSION / Long.BYTES];
+        inode.nlink = get32(words, NLINK);
+        inode.uid = get32(words, UID);
+        inode.gid = get32(words, GID);
+        inode.mode = get32(words, MODE);
+        inode.rdev = get32(words, RDEV);
+        inode.flags = get32(words, FLAGS);
+        inode.atime = getTime(words, ATIME);
+        inode.ctime = getTime(words, CTIME);
+        inode.mtime = getTime(words, MTIME);
+        inode.crtime = getTime(words, CRTIME);
         if (length == SIZE) {
-            inode.proj = Le.u64(seg, off + PROJ);
+            inode.proj = words[PROJ / Long.BYTES];
         }
         return inode;
     }
@@ -136,28 +138,47 @@ public final class InodeItem {
      */
     public void write(MemorySegment seg, long off, int length) {
         checkLength(length);
-        Le.put64(seg, off + FILE_SIZE, size);
-        Le.put64(seg, off + META_SEQ, metaSeq);
-        Le.put64(seg, off + DATA_SEQ, dataSeq);
-        Le.put64(seg, off + DATA_VERSION, dataVersion);
-        Le.put64(seg, off + ONLINE_BLOCKS, onlineBlocks);
-        Le.put64(seg, off + OFFLINE_BLOCKS, offlineBlocks);
-        Le.put64(seg, off + NEXT_READDIR_POS, nextReaddirPos);
-        Le.put64(seg, off + NEXT_XATTR_ID, nextXattrId);
-        Le.put64(seg, off + VERSION, version);
-        Le.put32(seg, off + NLINK, nlink);
-        Le.put32(seg, off + UID, uid);
-        Le.put32(seg, off + GID, gid);
-        Le.put32(seg, off + MODE, mode);
-        Le.put32(seg, off + RDEV, rdev);
-        Le.put32(seg, off + FLAGS, flags);
-        atime.write(seg, off + ATIME);
-        ctime.write(seg, off + CTIME);
-        mtime.write(seg, off + MTIME);
-        crtime.write(seg, off + CRTIME);
+        long[] words = new long[length / Long.BYTES];
+        words[FILE_SIZE / Long.BYTES] = size;
+        words[META_SEQ / Long.BYTES] = metaSeq;
+        words[DATA_SEQ / Long.BYTES] = dataSeq;
+        words[DATA_VERSION / Long.BYTES] = dataVersion;
+        words[ONLINE_BLOCKS / Long.BYTES] = onlineBlocks;
+        words[OFFLINE_BLOCKS / Long.BYTES] = offlineBlocks;
+        words[NEXT_READDIR_POS / Long.BYTES] = nextReaddirPos;
+        words[NEXT_XATTR_ID / Long.BYTES] = nextXattrId;
+        words[VERSION / Long.BYTES] = version;
+        put32(words, NLINK, nlink);
+        put32(words, UID, uid);
+        put32(words, GID, gid);
+        put32(words, MODE, mode);
+        put32(words, RDEV, rdev);
+        put32(words, FLAGS, flags);
+        putTime(words, ATIME, atime);
+        putTime(words, CTIME, ctime);
+        putTime(words, MTIME, mtime);
+        putTime(words, CRTIME, crtime);
         if (length == SIZE) {
-            Le.put64(seg, off + PROJ, proj);
+            words[PROJ / Long.BYTES] = proj;
         }
+        Le.putLongs(seg, off, words);
+    }
+
+    private static int get32(long[] words, int off) {
+        return (int) (words[off / Long.BYTES] >>> off % Long.BYTES * Byte.SIZE);
+    }
+
+    private static void put32(long[] words, int off, int value) {
+        words[off / Long.BYTES] |= Integer.toUnsignedLong(value) << off % Long.BYTES * Byte.SIZE;
+    }
+
+    private static Timespec getTime(long[] words, int off) {
+        return new Timespec(words[off / Long.BYTES], get32(words, off + Long.BYTES));
+    }
+
+    private static void putTime(long[] words, int off, Timespec time) {
+        words[off / Long.BYTES] = time.seconds();
+        put32(words, off + Long.BYTES, time.nanos());
     }
 
     /** An independent copy. */

@@ -66,6 +66,13 @@ public final class Le {
         return bytes;
     }
 
+    /** Returns a new array with the {@code count} numbers of 64 bits at {@code off}. */
+    public static long[] longs(MemorySegment seg, long off, int count) {
+        long[] values = new long[count];
+        MemorySegment.copy(seg, LONG, off, values, 0, count);
+        return values;
+    }
+
     /** Stores all of {@code bytes}. */
     public static void putBytes(MemorySegment seg, long off, byte[] bytes) {
         MemorySegment.copy(bytes, 0, seg, BYTE, off, bytes.length);

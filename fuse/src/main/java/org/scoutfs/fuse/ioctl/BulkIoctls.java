@@ -76,18 +76,24 @@ final class BulkIoctls {
                 ? CallerNames.UNCOVERED
                 : CallerNames.without(c.vfs(), c.descriptors().mountPoints(c.u32(36), c.ino()));
         boolean stages = order == BulkOrder.STAGE_FILES || order == BulkOrder.STAGE_AND_MARK;
-        byte[] buffer = stages ? StageBuffers.take((int) inBytes) : new byte[(int) inBytes];
+        byte[] buffer = stages ? BatchBuffers.take((int) inBytes) : new byte[(int) inBytes];
         MemorySegment in = MemorySegment.ofArray(buffer).asSlice(0, inBytes);
         c.memory().read(c.u64(0), in);
-        MemorySegment out = MemorySegment.ofArray(new byte[(int) outBytes]);
+        // These answers have no gaps in which an earlier batch could show.
+        boolean reads = order == BulkOrder.READ_FILES || order == BulkOrder.FILE_FACTS;
+        byte[] answer = reads ? BatchBuffers.take((int) outBytes) : new byte[(int) outBytes];
+        MemorySegment out = MemorySegment.ofArray(answer).asSlice(0, outBytes);
         int used = order.run(c.vfs(), c.who(), names, c.ino(), in, out);
         if (stages) {
-            StageBuffers.giveBack(buffer);
+            BatchBuffers.giveBack(buffer);
         }
         if (commits(order)) {
             c.vfs().fsync(Vfs.ROOT_INO);
         }
         c.memory().write(c.u64(16), out.asSlice(0, used));
+        if (reads) {
+            BatchBuffers.giveBack(answer);
+        }
         return used;
     }
 }

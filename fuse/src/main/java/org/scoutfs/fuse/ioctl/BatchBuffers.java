@@ -4,10 +4,10 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * Keeps the buffers into which batches of small files are copied for staging. This optimization saves a twelfth of the
+ * Keeps the large buffers of batches that stage or read small files, or read facts. This optimization saves much of the
  * daemon's garbage for them ({@code bench/run transfers small}). Thread-safe.
  */
-final class StageBuffers {
+final class BatchBuffers {
     /** An agent sends up to 2 MiB of contents at once, and a little more for the last file and the marks. */
     private static final int BYTES = 5 << 19;
 
@@ -15,7 +15,7 @@ final class StageBuffers {
 
     private static final BlockingQueue<byte[]> SPARE = new ArrayBlockingQueue<>(MAX_KEPT);
 
-    private StageBuffers() {}
+    private BatchBuffers() {}
 
     /** Returns a buffer of at least this size. It may have the contents of an earlier batch. */
     static byte[] take(int bytes) {

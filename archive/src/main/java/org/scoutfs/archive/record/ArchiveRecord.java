@@ -76,8 +76,11 @@ public record ArchiveRecord(
      * Returns the record for one store from an inode of the catalog, like {@link #of(long, VolumeFile, ArchiveStore)}.
      */
     public static @Nullable ArchiveRecord of(long ino, CatalogInode inode, ArchiveStore store) {
-        // A pass over a catalog sees each record once, so it bypasses the cache.
-        String text = attribute(inode, store.recordName());
+        return parseOnce(attribute(inode, store.recordName()), ino, store);
+    }
+
+    /** Parses like {@link #parseIfOwn}, but bypasses the cache, for a pass that sees each record once. */
+    static @Nullable ArchiveRecord parseOnce(@Nullable String text, long ino, ArchiveStore store) {
         ArchiveRecord record = text == null ? null : RecordWords.parse(text, _ -> true);
         return record != null && record.isFor(ino, store.id()) ? record : null;
     }
@@ -158,7 +161,8 @@ public record ArchiveRecord(
     public static List<ArchiveRecord> all(FileFacts file) {
         List<ArchiveRecord> records = new ArrayList<>();
         file.attributes().forEach((name, value) -> {
-            ArchiveRecord record = isRecordName(name) ? parse(value) : null;
+            // Most callers see each file once, so this bypasses the cache.
+            ArchiveRecord record = isRecordName(name) ? RecordWords.parse(value, _ -> true) : null;
             if (record != null && record.object().ino() == file.ino()) {
                 records.add(record);
             }

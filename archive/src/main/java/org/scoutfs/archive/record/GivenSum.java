@@ -37,7 +37,7 @@ public final class GivenSum {
 
     /** Whether a result of {@link #of} has the form of a SHA-256. */
     public static boolean isSum(String given) {
-        return SUM.matcher(given).matches();
+        return !given.isEmpty() && SUM.matcher(given).matches();
     }
 
     /**

@@ -270,7 +270,8 @@ public final class History {
                                 ? Long.parseLong(token.group(1))
                                 : stored.position().seq(),
                         dated ? Long.parseLong(token.group(2)) - SKEW_SECONDS : 0,
-                        stored.position().again());
+                        stored.position().again(),
+                        host.threads());
         dropped = lost.size();
         lost.addAll(from.again());
         return dropped > MAX_DROPPED ? StorePosition.START : from.with(new TreeSet<>(lost), from.skipped());

@@ -1,16 +1,22 @@
 package org.scoutfs.archive.record;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ListedCopies;
+import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -18,6 +24,7 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostThreads;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
@@ -30,6 +37,7 @@ public final class RecordCheck {
     private static final String NONE = "v=0";
 
     private static final int BATCH = 1024;
+    private static final int BATCHES_AHEAD = 2;
 
     private final Volume volume;
     private final ArchiveStore store;
@@ -49,39 +57,65 @@ public final class RecordCheck {
      * @param pending the files that were being archived then
      * @return the files whose records were dropped because their copies are missing
      */
-    Set<Long> checkSince(long seq, long seconds, Set<Long> pending) throws FsException, IOException {
+    Set<Long> checkSince(long seq, long seconds, Set<Long> pending, HostThreads threads)
+            throws FsException, IOException {
         VolumeIndexes indexes = volume.indexes();
         Set<Long> dropped = check(List.copyOf(pending));
+        Deque<Future<List<FileFacts>>> reading = new ArrayDeque<>();
         for (SeqEntry next = new SeqEntry(seq, 0); ; ) {
             List<SeqEntry> batch = indexes == null ? volume.changed(next, BATCH) : indexes.changedInodes(next, BATCH);
+            List<Long> inos = batch.stream().map(SeqEntry::ino).toList();
+            if (indexes == null) {
+                dropped.addAll(check(inos));
+            } else if (!inos.isEmpty()) {
+                reading.add(startReading(indexes, inos, threads));
+            }
+            while (reading.size() > (inos.size() < BATCH ? 0 : BATCHES_AHEAD)) {
+                dropped.addAll(checkRecent(await(reading.remove()), seconds));
+            }
             if (batch.isEmpty()) {
                 return dropped;
             }
-            List<Long> inos = batch.stream().map(SeqEntry::ino).toList();
-            dropped.addAll(
-                    indexes == null
-                            ? check(inos)
-                            : checkFiles(indexes.facts(inos, false, (_, _) -> {}).stream()
-                                    .filter(file -> isRecent(file, seconds))
-                                    .toList()));
             next = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
         }
     }
 
-    private boolean isRecent(FileFacts file, long seconds) {
-        ArchiveRecord record = ArchiveRecord.of(file, store);
-        return file.stat().isRegular()
-                && (record == null
-                        ? NONE.equals(file.attribute(store.recordName()))
-                        : record.archivedSeconds() >= seconds);
+    /** The mount reads a full batch while the one before is checked. */
+    private static Future<List<FileFacts>> startReading(VolumeIndexes indexes, List<Long> inos, HostThreads threads) {
+        FutureTask<List<FileFacts>> facts = new FutureTask<>(() -> indexes.facts(inos, false, (_, _) -> {}));
+        if (inos.size() < BATCH) {
+            facts.run();
+        } else {
+            threads.platform("archive-check", facts);
+        }
+        return facts;
+    }
+
+    private static List<FileFacts> await(Future<List<FileFacts>> facts) throws FsException, IOException {
+        try {
+            return Tasks.await(facts);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while checking the records of recent copies");
+        }
+    }
+
+    private Set<Long> checkRecent(List<FileFacts> files, long seconds) throws FsException, IOException {
+        return checkFiles(files.stream().filter(file -> file.stat().isRegular()).toList(), seconds);
     }
 
     /** Checks files like {@link #check}, and opens only those whose copies are not in the listings of the store. */
     public Set<Long> checkFiles(List<FileFacts> files) throws FsException, IOException {
+        return checkFiles(files, Long.MIN_VALUE);
+    }
+
+    /** @param seconds a Unix time; copies that were made before it are not checked */
+    private Set<Long> checkFiles(List<FileFacts> files, long seconds) throws FsException, IOException {
         List<Long> doubtful = new ArrayList<>();
         for (FileFacts file : files) {
-            ArchiveRecord record = ArchiveRecord.of(file, store);
-            if (record == null ? NONE.equals(file.attribute(store.recordName())) : damageOf(record) != null) {
+            String text = file.attribute(store.recordName());
+            ArchiveRecord record = ArchiveRecord.parseOnce(text, file.ino(), store);
+            if (record == null ? NONE.equals(text) : record.archivedSeconds() >= seconds && damageOf(record) != null) {
                 doubtful.add(file.ino());
             }
         }

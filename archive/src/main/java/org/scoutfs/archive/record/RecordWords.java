@@ -1,6 +1,5 @@
 package org.scoutfs.archive.record;
 
-import java.util.HexFormat;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.CopyLocation;
@@ -11,6 +10,15 @@ import org.scoutfs.format.Timespec;
 /** Parses the text of an {@link ArchiveRecord} in one pass. Of several words with one key, the last counts. */
 final class RecordWords {
     private static final TextRange MISSING = new TextRange("");
+    private static final long VERSION = word("v");
+    private static final long STORE = word("store");
+    private static final long OBJECT = word("object");
+    private static final long SIZE = word("size");
+    private static final long MTIME = word("mtime");
+    private static final long ARCHIVED = word("archived");
+    private static final long IN = word("in");
+    private static final long SHA256 = word("sha256");
+    private static final long EARLIER = word("earlier");
 
     private TextRange version = MISSING;
     private TextRange store = MISSING;
@@ -24,31 +32,40 @@ final class RecordWords {
 
     private RecordWords(String text) {
         TextRange all = new TextRange(text);
-        for (int at = 0; at < text.length(); ) {
-            int space = text.indexOf(' ', at);
-            int end = space < 0 ? text.length() : space;
-            int equals = text.indexOf('=', at, end);
-            if (equals >= 0) {
-                set(text.substring(at, equals), all.slice(equals + 1, end));
+        for (int at = 0; at < all.length(); ) {
+            TextRange word = all.slice(at, all.indexOf(' ', at));
+            TextRange key = word.before('=');
+            if (key.length() < word.length()) {
+                set(key.toWord(), word.after(key));
             }
-            at = end + 1;
+            at += word.length() + 1;
         }
     }
 
-    private void set(String key, TextRange value) {
-        switch (key) {
-            case "v" -> version = value;
-            case "store" -> store = value;
-            case "object" -> object = value;
-            case "size" -> size = value;
-            case "mtime" -> mtime = value;
-            case "archived" -> archived = value;
-            case "in" -> in = value;
-            case "sha256" -> sha256 = value;
-            case "earlier" -> earlier = value;
-            default -> {
-                // A later release may add keys.
-            }
+    private static long word(String text) {
+        return new TextRange(text).toWord();
+    }
+
+    /** Unknown keys are ignored, because a later release may add some. */
+    private void set(long key, TextRange value) {
+        if (key == VERSION) {
+            version = value;
+        } else if (key == STORE) {
+            store = value;
+        } else if (key == OBJECT) {
+            object = value;
+        } else if (key == SIZE) {
+            size = value;
+        } else if (key == MTIME) {
+            mtime = value;
+        } else if (key == ARCHIVED) {
+            archived = value;
+        } else if (key == IN) {
+            in = value;
+        } else if (key == SHA256) {
+            sha256 = value;
+        } else if (key == EARLIER) {
+            earlier = value;
         }
     }
 
@@ -62,8 +79,8 @@ final class RecordWords {
     }
 
     private @Nullable ArchiveRecord toRecord(LongPredicate stores) {
-        long id = HexFormat.fromHexDigitsToLong(store.toString());
-        ObjectName name = stores.test(id) && version.toString().equals("1") ? ObjectName.of(object) : null;
+        long id = store.hexToLong();
+        ObjectName name = stores.test(id) && version.toWord() == '1' ? ObjectName.of(object) : null;
         if (name == null) {
             return null;
         }

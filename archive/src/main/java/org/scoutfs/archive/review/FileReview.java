@@ -139,7 +139,11 @@ public final class FileReview {
     }
 
     private long archivedSeconds() {
-        return copies().stream().mapToLong(ArchiveRecord::archivedSeconds).max().orElse(0);
+        long latest = 0;
+        for (ArchiveRecord copy : copies()) {
+            latest = Math.max(latest, copy.archivedSeconds());
+        }
+        return latest;
     }
 
     /**

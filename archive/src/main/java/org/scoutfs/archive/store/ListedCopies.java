@@ -36,6 +36,11 @@ public final class ListedCopies {
     private final Folders others = new Folders(MAX_OTHER_ENTRIES);
     private int questions;
 
+    /** The pack that was found last, and its listing. Most copies are in the same pack as the one before. */
+    private String lastPack = "";
+
+    private @Nullable Range last;
+
     /** What the listings show of a copy. */
     public enum Found {
         WARM,
@@ -105,9 +110,16 @@ public final class ListedCopies {
         if (part == null || !ObjectStorage.isContents(part.object()) || questions < FEW && ++questions < FEW) {
             return Found.UNKNOWN;
         }
+        if (last != null && part.object().equals(lastPack) && part.offset() + part.bytes() <= last.to) {
+            return last.cold ? Found.COLD : Found.WARM;
+        }
         for (int hops = 0; hops < MovedObjects.MAX_HOPS; hops++) {
             Range object = (part.isInPack() ? packs : others).find("", part, this::listObjects);
             if (object != null) {
+                if (part.isInPack()) {
+                    lastPack = part.object();
+                    last = object;
+                }
                 return !part.isInPack() && object.to != part.bytes()
                         ? Found.UNKNOWN
                         : object.cold ? Found.COLD : Found.WARM;

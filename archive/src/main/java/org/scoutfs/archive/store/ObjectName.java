@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObjectName(long ino, long version, String digest) {
     private static final int GROUP_BITS = 10;
-    private static final Alphabet DIGITS = new Alphabet("0123456789abcdef");
 
     /** Parses {@code INO.VERSION.DIGEST}. Returns null if the text does not have that form. */
     public static @Nullable ObjectName parse(String text) {
@@ -29,7 +28,7 @@ public record ObjectName(long ino, long version, String digest) {
         if (!isPlainNumber(ino)
                 || !isPlainNumber(version)
                 || digest.length() != 2 * Digests.BYTES
-                || !digest.consistsOf(DIGITS)) {
+                || !digest.consistsOf(Alphabet.HEX)) {
             return null;
         }
         try {

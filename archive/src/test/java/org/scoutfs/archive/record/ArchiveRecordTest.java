@@ -35,7 +35,8 @@ class ArchiveRecordTest {
         "size=100, size=9223372036854775807",
         "mtime=5, mtime=-5",
         "=7.3., =18446744073709551615.0.",
-        "=ef, =é😀"
+        "=ef, =é😀",
+        "=cd, =😀😀\ud800c"
     })
     void extremeValuesAreKept(String usual, String extreme) {
         String text = TEXT.replace(usual, extreme);
@@ -61,7 +62,8 @@ class ArchiveRecordTest {
 
     @Test
     void unknownWordsAreSkippedAndTheLastOfTwoCounts() {
-        assertThat(ArchiveRecord.parse("size=1 " + TEXT + " oversize=2 origin=x=size=3 rev=2 bare"))
+        assertThat(ArchiveRecord.parse(
+                        "size=1 " + TEXT + " \0size=2 archivedx=1 oversize=2 origin=x=size=3 rev=2 bare"))
                 .isNotNull()
                 .isEqualTo(ArchiveRecord.parse(TEXT));
     }

@@ -36,7 +36,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  *
  * <p>The saved position moves past a file only when the file's record is durable, or the file is gone, is empty, has
  * changed again (and so appears again later in the index), or is listed in the position for a retry. So a crash at any
- * moment loses nothing. It repeats at most two minutes of checks, and one pack of small files or one batch on tape.
+ * moment loses nothing. It repeats at most two minutes of checks, and two packs of small files or one batch on tape.
  *
  * <p>When it meets released files that the store lacks, or records that need a check, it leaves the index up to that
  * moment to its {@link OldWork}, and goes on with the new changes.

@@ -40,6 +40,9 @@ final class CopyPlanner {
     private final Settling settling;
     private final Records records;
 
+    /** Whether all of some stores work. That is found out once for each batch. */
+    private final Map<Set<Long>, Boolean> working = new HashMap<>();
+
     /**
      * The plan for a batch of files.
      *
@@ -65,6 +68,7 @@ final class CopyPlanner {
      * saved position.
      */
     Plan plan(List<Long> inos) throws FsException, IOException {
+        working.clear();
         Map<Long, FileStatus> found = new HashMap<>();
         statuses.read(inos).forEach(file -> found.put(file.ino(), file));
         Set<Long> unmarked = markExcluded(
@@ -176,6 +180,10 @@ final class CopyPlanner {
                 && file.rule().releases()
                 && file.ruled().pinnedUntil() <= context.nowSeconds()
                 && !context.pressure().isWritten(file.ino())
-                && file.wanted().stream().allMatch(id -> context.failureOf(id).isEmpty());
+                && working.computeIfAbsent(file.wanted(), this::areWorking);
+    }
+
+    private boolean areWorking(Set<Long> ids) {
+        return ids.stream().allMatch(id -> context.failureOf(id).isEmpty());
     }
 }

@@ -164,9 +164,7 @@ final class ObjectsWriter implements StoreWriter {
             take(next.ino, Tasks.await(next.step));
         }
         takeLarge();
-        if (packer.isDue()) {
-            flush();
-        }
+        confirm(packer.isDue() ? packer.finish() : packer.poll());
         List<Done> results = List.copyOf(done);
         done.clear();
         results.forEach(file -> inFlight.remove(file.ino()));
@@ -336,7 +334,7 @@ final class ObjectsWriter implements StoreWriter {
         inFlight.add(ino);
         packer.add(step.small());
         if (packer.isFull()) {
-            flush();
+            confirm(packer.startNext());
         }
     }
 
@@ -348,7 +346,11 @@ final class ObjectsWriter implements StoreWriter {
 
     @Override
     public void flush() throws IOException {
-        packer.finish().forEach(file -> done.add(new Done(file.ino(), new Result(Result.Outcome.WRITTEN, 0, file))));
+        confirm(packer.finish());
+    }
+
+    private void confirm(List<Result.Written> packed) {
+        packed.forEach(file -> done.add(new Done(file.ino(), new Result(Result.Outcome.WRITTEN, 0, file))));
     }
 
     @Override

@@ -1,12 +1,17 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.transfer.Transfer;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.host.HostClock;
 
@@ -24,6 +29,9 @@ final class Packer implements AutoCloseable {
     private final Map<Long, Result.Written> files = new LinkedHashMap<>();
     private @Nullable PackWriter pack;
     private long sinceNanos;
+
+    /** The full pack that is being completed in the background. */
+    private @Nullable Transfer<List<Result.Written>> previous;
 
     /**
      * Creates a packer.
@@ -60,29 +68,78 @@ final class Packer implements AutoCloseable {
     }
 
     /**
-     * Completes the open pack and makes it durable.
+     * Completes the open pack in the background if the link allows it, so that the next one can be filled meanwhile.
      *
-     * @return the files in that pack
+     * @return the files of the packs that are durable now
+     */
+    List<Result.Written> startNext() throws IOException {
+        List<Result.Written> complete = awaitPrevious();
+        StoreLink link = store.links().up();
+        StoreLink.Slot slot = link.tryTake(0);
+        if (slot == null) {
+            return concat(complete, finish());
+        }
+        PackWriter full = Objects.requireNonNull(pack);
+        List<Result.Written> inFull = List.copyOf(files.values());
+        pack = null;
+        files.clear();
+        previous = link.start(slot, _ -> {
+            try (full) {
+                full.finish();
+            }
+            return inFull;
+        });
+        return complete;
+    }
+
+    /** Returns the files of a pack that has become durable in the background. It does not wait. */
+    List<Result.Written> poll() throws IOException {
+        return previous != null && previous.isDone() ? awaitPrevious() : List.of();
+    }
+
+    private List<Result.Written> awaitPrevious() throws IOException {
+        try (Transfer<List<Result.Written>> finishing = previous) {
+            previous = null;
+            return finishing == null ? List.of() : finishing.await();
+        }
+    }
+
+    /**
+     * Completes all packs and makes them durable.
+     *
+     * @return the files in them
      */
     List<Result.Written> finish() throws IOException {
         PackWriter open = pack;
-        if (open == null) {
-            return List.of();
+        if (open != null) {
+            open.finish();
         }
-        open.finish();
-        List<Result.Written> complete = List.copyOf(files.values());
+        List<Result.Written> complete = concat(awaitPrevious(), files.values());
         close();
         return complete;
     }
 
-    /** Discards the open pack, with the files that were added to it. */
+    private static List<Result.Written> concat(Collection<Result.Written> first, Collection<Result.Written> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    /** Discards the open pack, and forgets all files that were not returned yet. */
     @Override
     public void close() throws IOException {
         PackWriter open = pack;
         pack = null;
         files.clear();
-        if (open != null) {
-            open.close();
+        try (open) {
+            // Nothing may write into the store after its lock is given up.
+            discardPrevious();
+        }
+    }
+
+    private void discardPrevious() {
+        try {
+            List<Result.Written> _ = awaitPrevious();
+        } catch (IOException e) {
+            // Its files get no records either way.
         }
     }
 }

@@ -1,7 +1,9 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,6 +49,9 @@ import org.scoutfs.host.HostClock;
  */
 final class Records {
     private static final int BATCH_FILES = 1024;
+
+    /** More threads would only take the processors from the compiler, while they interpret this code. */
+    private static final int BATCHES_AT_ONCE = 4;
 
     /** An interim copy that was planned longer ago is looked up in the store, because prune keeps it for only a day. */
     private static final long RECENT_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -107,12 +112,15 @@ final class Records {
     List<StoreWriter.Done> set(List<Written> copies) throws FsException, IOException, InterruptedException {
         // If something else was mounted at the store's place, the copies may be there.
         store.checkUnreplaced();
-        List<Future<Set<Long>>> batches = new ArrayList<>();
+        Deque<Future<Set<Long>>> batches = new ArrayDeque<>();
+        Set<Long> recorded = new HashSet<>();
         for (int from = 0; from < copies.size(); from += BATCH_FILES) {
+            if (batches.size() == BATCHES_AT_ONCE) {
+                recorded.addAll(Tasks.await(batches.remove()));
+            }
             List<Written> some = copies.subList(from, Math.min(copies.size(), from + BATCH_FILES));
             batches.add(run(copies.size() > BATCH_FILES, () -> setBatch(some)));
         }
-        Set<Long> recorded = new HashSet<>();
         for (Future<Set<Long>> batch : batches) {
             recorded.addAll(Tasks.await(batch));
         }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -25,6 +24,7 @@ import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.host.HostThreads;
 
 /**
  * The catalog in a store: the names and inodes of a volume at many moments. Thread-safe, and any number of processes
@@ -58,17 +58,12 @@ public final class Catalog {
      * @param ids returns random ids for new segments
      */
     public Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids) {
-        this(storage, clock, ids, null, Runnable::run);
+        this(storage, clock, ids, null, null);
     }
 
     /** Opens a catalog for a writer of large segments, which other threads then compress. */
     public static Catalog forWriting(ObjectStorage storage, Host host) {
-        return new Catalog(
-                storage,
-                host.clock(),
-                host.random()::nextLong,
-                null,
-                block -> host.threads().platform("archive-compress", block));
+        return new Catalog(storage, host.clock(), host.random()::nextLong, null, host.threads());
     }
 
     private Catalog(
@@ -76,11 +71,11 @@ public final class Catalog {
             HostClock clock,
             LongSupplier ids,
             @Nullable StateListing remembered,
-            Executor compressor) {
+            @Nullable HostThreads compressors) {
         this.remembered = remembered;
         this.storage = storage;
         this.clock = clock;
-        this.segments = new StoredSegments(storage, ids, compressor);
+        this.segments = new StoredSegments(storage, ids, compressors);
         this.states = new StoredStates(storage, remembered);
         this.merger = new CatalogMerger(segments, states);
     }
@@ -90,7 +85,7 @@ public final class Catalog {
      * {@link #forgetStates}.
      */
     public static Catalog remembering(ObjectStorage storage, HostClock clock) {
-        return new Catalog(storage, clock, new SecureRandom()::nextLong, new StateListing(storage), Runnable::run);
+        return new Catalog(storage, clock, new SecureRandom()::nextLong, new StateListing(storage), null);
     }
 
     /** Makes the next call list all states again. Call it when a state cannot be read. */

@@ -25,7 +25,10 @@ final class SegmentWriter {
     static final int EXTENT_BYTES = 12;
 
     /** The blocks that are compressed at once. Compressing one takes longer than adding the records of the next. */
-    private static final int MAX_PACKING = 3;
+    static final int MAX_PACKING = 3;
+
+    /** More blocks wait for that, so that it goes on while the writer reads or uploads. */
+    private static final int MAX_QUEUED = 16;
 
     /** Receives the bytes of a segment in order. */
     @FunctionalInterface
@@ -104,7 +107,7 @@ final class SegmentWriter {
         Level to = levels.get(level);
         if (to.bytes > 0 && to.bytes + size(record) > blockBytes) {
             if (level == 0) {
-                writePacked(MAX_PACKING - 1);
+                writePacked(MAX_QUEUED - 1);
                 List<CatalogRecord> full = to.take();
                 packing.add(CompletableFuture.supplyAsync(() -> pack(full, 0), compressor));
             } else {

@@ -9,8 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostThreads;
 
 /** Writes, opens and removes the segments of a catalog in a storage. Thread-safe. */
 final class StoredSegments {
@@ -19,16 +21,17 @@ final class StoredSegments {
 
     private final ObjectStorage storage;
     private final LongSupplier ids;
-    private final Executor compressor;
+    private final @Nullable HostThreads compressors;
     private final AtomicLong written = new AtomicLong();
 
     /**
      * Creates access to the segments in a storage.
      *
      * @param ids returns random ids for new segments
+     * @param compressors null if the writing thread compresses
      */
-    StoredSegments(ObjectStorage storage, LongSupplier ids, Executor compressor) {
-        this.compressor = compressor;
+    StoredSegments(ObjectStorage storage, LongSupplier ids, @Nullable HostThreads compressors) {
+        this.compressors = compressors;
         this.storage = storage;
         this.ids = ids;
     }
@@ -43,7 +46,11 @@ final class StoredSegments {
     Segment write(CatalogSource records, long unpacked) throws FsException, IOException {
         long id = ids.getAsLong();
         String name = new Segment(id, 0, 0, 0).name();
-        try (ObjectStorage.Upload upload = storage.create(name, SegmentWriter.maxBytes(unpacked))) {
+        try (ObjectStorage.Upload upload = storage.create(name, SegmentWriter.maxBytes(unpacked));
+                Workers threads = compressors == null
+                        ? null
+                        : new Workers("archive-compress", SegmentWriter.MAX_PACKING, compressors::platform)) {
+            Executor compressor = threads == null ? Runnable::run : threads;
             SegmentWriter writer = new SegmentWriter(upload::write, id, EFFORT, SegmentWriter.BLOCK_BYTES, compressor);
             records.forEach(writer::add);
             if (writer.isEmpty()) {

@@ -25,6 +25,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.PageMemory;
 
 /**
  * Stages one file part by part, and verifies each part before it is written. Not thread-safe, except for
@@ -237,7 +238,9 @@ final class StageJob {
             plannedVersion = released.version();
             storedBytes = source.storedBytes();
         }
-        MemorySegment buffer = arena.allocate(Math.min(PART, source.size() + BLOCK & -BLOCK), BLOCK);
+        MemorySegment buffer = source.size() > PART
+                ? PageMemory.allocateDense(arena, PART)
+                : arena.allocate(Math.min(PART, source.size() + BLOCK & -BLOCK), BLOCK);
         long needed = Math.min(current.offline() * BLOCK, storedBytes);
         checkRoom(file, needed);
         boolean inWindow = windowParts >= 0;

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,7 +111,7 @@ final class ColdObjects {
     /** Reads one byte, and returns whether the server refuses that because the object is cold. */
     private boolean refusesRead(String name) throws IOException {
         try {
-            int _ = bucket.withFewTries().read(name, 0, new byte[1], 0, 1);
+            int _ = bucket.withFewTries().read(name, 0, ByteBuffer.allocate(1));
             return false;
         } catch (RefusedException e) {
             // Any other refusal is reported to whoever needs the contents.

@@ -2,6 +2,8 @@ package org.scoutfs.archive.storage.s3;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,6 +28,8 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * their own.
      */
     static final String DIGEST = "md5";
+
+    private static final int PIECE_BYTES = 64 << 10;
 
     /**
      * A whole object as the server returned it.
@@ -117,10 +121,10 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     /**
      * Reads a range with one request.
      *
-     * @return the number of bytes read, at most {@code length}
+     * @return the number of bytes read. The position of the buffer does not change
      */
-    int read(String object, long position, byte[] to, int offset, int length) throws IOException {
-        String range = "bytes=" + position + "-" + (position + length - 1);
+    int read(String object, long position, ByteBuffer to) throws IOException {
+        String range = "bytes=" + position + "-" + (position + to.remaining() - 1);
         return requests.send("read " + describe(object), () -> {
             try (ResponseInputStream<GetObjectResponse> input = client.getObject(
                     request -> request.bucket(bucket()).key(key(object)).range(range))) {
@@ -128,16 +132,17 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                 if (got == null ? position != 0 : !got.startsWith("bytes " + position + "-")) {
                     throw new IOException("the server was asked for " + range + " but sent " + got);
                 }
-                return readFully(input, to, offset, length);
+                return readFully(input, to);
             }
         });
     }
 
-    private static int readFully(ResponseInputStream<GetObjectResponse> input, byte[] to, int offset, int length)
-            throws IOException {
+    private static int readFully(ResponseInputStream<GetObjectResponse> input, ByteBuffer to) throws IOException {
         long announced = input.response().contentLength();
-        int expected = (int) Math.min(length, announced);
-        int count = input.readNBytes(to, offset, expected);
+        int expected = (int) Math.min(to.remaining(), announced);
+        int count = to.hasArray()
+                ? input.readNBytes(to.array(), to.arrayOffset() + to.position(), expected)
+                : readInPieces(input, to.slice(to.position(), expected));
         if (count < expected) {
             throw new EOFException("the answer ended after " + count + " of " + announced + " bytes");
         }
@@ -145,6 +150,19 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
             input.abort();
         }
         return count;
+    }
+
+    /** Fills native memory through an array that is small enough to stay in the processor's cache. */
+    private static int readInPieces(InputStream input, ByteBuffer to) throws IOException {
+        byte[] piece = new byte[Math.min(PIECE_BYTES, to.remaining())];
+        while (to.hasRemaining()) {
+            int count = input.read(piece, 0, Math.min(piece.length, to.remaining()));
+            if (count < 0) {
+                break;
+            }
+            to.put(piece, 0, count);
+        }
+        return to.position();
     }
 
     /** Returns the metadata of an object. If the request fails, the server's answer has no error code or message. */

@@ -118,11 +118,9 @@ public final class S3Storage implements ObjectStorage {
         if (wanted == 0) {
             return;
         }
-        byte[] bytes = to.hasArray() ? to.array() : new byte[wanted];
-        int offset = to.hasArray() ? to.arrayOffset() + to.position() : 0;
         int count;
         try {
-            count = bucket.read(name, position, bytes, offset, wanted);
+            count = bucket.read(name, position, to);
             cold.wasRead(name);
         } catch (RefusedException e) {
             if (e.status() != 416) {
@@ -133,11 +131,7 @@ public final class S3Storage implements ObjectStorage {
         if (count < wanted) {
             throw new EOFException(bucket.describe(name) + " ends before " + (position + wanted));
         }
-        if (to.hasArray()) {
-            to.position(to.limit());
-        } else {
-            to.put(bytes);
-        }
+        to.position(to.limit());
     }
 
     private IOException unreadable(String name, RefusedException refused) throws IOException {

@@ -5,7 +5,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /** An open object whose table of checksums has been verified. Not thread-safe. */
@@ -18,37 +17,16 @@ public final class StoredObject implements PartSource, AutoCloseable {
     private final byte[] end;
 
     private final StoreLink link;
-    private final Ahead<MemorySegment> ahead;
-    private long expectedEnd;
+    private final PartsAhead ahead;
     private boolean verifies = true;
-
-    private final class PartsAhead implements Ahead.Steps<MemorySegment> {
-        @Override
-        public long next(long from) {
-            long part = from < expectedEnd ? nextStored(from) : expectedEnd;
-            return part < expectedEnd ? part : -1;
-        }
-
-        @Override
-        public long bytes(long part) {
-            return ArchiveStore.PART_BYTES;
-        }
-
-        @Override
-        public MemorySegment run(long part, StoreLink.Slot slot) throws IOException {
-            MemorySegment read = readStored(part, MemorySegment.ofArray(slot.buffer()));
-            slot.moved(table.storedBytes(part, read.byteSize()));
-            return read;
-        }
-    }
 
     private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end, StoreLink link) {
         this.link = link;
-        this.ahead = new Ahead<>(link, new PartsAhead());
         this.bytes = bytes;
         this.footer = footer;
         this.table = parts(footer, end);
         this.end = end;
+        this.ahead = new PartsAhead(this, bytes, table, footer, link);
     }
 
     /**
@@ -216,7 +194,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     @Override
     public void expect(long endPart) {
-        expectedEnd = Math.min(endPart, endPart());
+        ahead.expect(endPart);
     }
 
     /** Whether a part is being fetched ahead, or has already been fetched. */
@@ -248,9 +226,10 @@ public final class StoredObject implements PartSource, AutoCloseable {
                 : buffer.asSlice(0, part.byteSize()).copyFrom(part);
     }
 
-    private MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
+    /** Reads and verifies a part that is not a hole. Thread-safe. */
+    MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
         MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
-        while (!fetch(part, read) || verifies && !hasDigestOf(part, read)) {
+        while (!fetch(part, read) || !isSound(part, read)) {
             if (!bytes.useReplacement()) {
                 long from = part * ArchiveStore.PART_BYTES;
                 throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "
@@ -260,8 +239,10 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return read;
     }
 
-    private boolean hasDigestOf(long part, MemorySegment contents) {
-        return GatheredChecks.OF_PROCESS.check(contents, link.running(), digest -> table.matches(part, digest));
+    /** Thread-safe. */
+    boolean isSound(long part, MemorySegment contents) {
+        return !verifies
+                || GatheredChecks.OF_PROCESS.check(contents, link.running(), digest -> table.matches(part, digest));
     }
 
     /**

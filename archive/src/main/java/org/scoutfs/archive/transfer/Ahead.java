@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class Ahead<T> implements AutoCloseable {
     private final StoreLink link;
     private final Steps<T> steps;
-    private final Map<Long, Transfer<T>> started = new HashMap<>();
+    private final Map<Long, Started<T>> started = new HashMap<>();
     /**
      * The transfer whose result was returned last. It stays open, because that result may be in the memory of its slot.
      */
     private @Nullable Transfer<T> taken;
+
+    /** A transfer, and the first step that it does not cover. */
+    private record Started<T>(Transfer<T> transfer, long end) {}
 
     /** Defines which steps exist, and how to run them. */
     public interface Steps<T> {
@@ -27,6 +30,11 @@ public final class Ahead<T> implements AutoCloseable {
 
         /** Returns the memory that a step needs. */
         long bytes(long step);
+
+        /** Returns the first later step that is not done along with a step that has this much memory. */
+        default long end(long step, long bytes) {
+            return step + 1;
+        }
 
         /** Runs a step. It is called on other threads, for several steps at once. */
         T run(long step, StoreLink.Slot slot) throws IOException;
@@ -50,27 +58,30 @@ public final class Ahead<T> implements AutoCloseable {
      */
     public @Nullable T take(long step) throws IOException {
         closeTaken();
-        Transfer<T> transfer = started.remove(step);
-        taken = transfer;
-        startAfter(step);
-        return transfer == null ? null : transfer.await();
+        Started<T> own = started.remove(step);
+        taken = own == null ? null : own.transfer;
+        startFrom(own == null ? step + 1 : own.end);
+        return own == null ? null : own.transfer.await();
     }
 
     /**
-     * Starts the steps after the given one. Their number is limited to about as many transfers as the link allows in
+     * Starts the steps from the given one on. Their number is limited to about as many transfers as the link allows in
      * flight, so that results do not pile up for a slow caller.
      */
-    private void startAfter(long step) {
-        for (long next = steps.next(step + 1); next >= 0 && started.size() <= link.depth(); ) {
+    private void startFrom(long step) {
+        for (long next = steps.next(step); next >= 0 && started.size() <= link.depth(); ) {
             long number = next;
-            if (!has(number)) {
-                StoreLink.Slot slot = link.tryTake(steps.bytes(number));
+            Started<T> one = started.get(number);
+            if (one == null) {
+                long bytes = steps.bytes(number);
+                StoreLink.Slot slot = link.tryTake(bytes);
                 if (slot == null) {
                     return;
                 }
-                started.put(number, link.start(slot, own -> steps.run(number, own)));
+                one = new Started<>(link.start(slot, own -> steps.run(number, own)), steps.end(number, bytes));
+                started.put(number, one);
             }
-            next = steps.next(number + 1);
+            next = steps.next(one.end);
         }
     }
 
@@ -84,7 +95,7 @@ public final class Ahead<T> implements AutoCloseable {
     @Override
     public void close() {
         closeTaken();
-        started.values().forEach(Transfer::close);
+        started.values().forEach(one -> one.transfer.close());
         started.clear();
     }
 }

@@ -67,11 +67,17 @@ public final class MemoryBudget {
      * ({@code bench/run transfers far-many}).
      */
     public byte[] borrow(int bytes) {
+        return borrow(bytes, 0);
+    }
+
+    /** @param usefulBytes the size up to which the caller can fill a larger buffer that is spare */
+    public byte[] borrow(int bytes, long usefulBytes) {
         if (bytes <= KEPT_STEP_BYTES) {
             return new byte[bytes];
         }
         int rounded = Math.ceilDiv(bytes, KEPT_STEP_BYTES) * KEPT_STEP_BYTES;
-        byte[] used = takeSpare(rounded, Math.max(rounded, Math.min(2L * rounded, MAX_OVERSIZED_BYTES)));
+        byte[] used = takeSpare(
+                rounded, Math.max(usefulBytes, Math.max(rounded, Math.min(2L * rounded, MAX_OVERSIZED_BYTES))));
         return used == null ? new byte[rounded] : used;
     }
 

@@ -33,6 +33,14 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void anUploadTakesTheBufferOfALongDownloadIfItCanFillThat() {
+        byte[] download = spare(16 * MIB);
+
+        assertThat(budget.borrow(4 * MIB, 15 * MIB) == download).isFalse();
+        assertThat(budget.borrow(4 * MIB, 16 * MIB) == download).isTrue();
+    }
+
+    @Test
     void aNewBufferReplacesSpareOnesUnlessItIsMuchSmaller() {
         byte[] part = spare(16 * MIB);
         spare(MIB);

@@ -24,7 +24,7 @@ final class S3Upload implements ObjectStorage.Upload {
     /** Most packs and segments are far smaller than they might have become, so the first buffer is small. */
     private static final int MIN_BUFFER = 64 << 10;
 
-    /** Downloads have buffers of this size, so both directions reuse the same memory. */
+    /** Most downloads have buffers of this size, so both directions reuse the same memory. */
     private static final int MAX_BUFFER = 4 << 20;
 
     private final S3Bucket bucket;
@@ -87,7 +87,7 @@ final class S3Upload implements ObjectStorage.Upload {
         long written = startedBytes + filled;
         long wanted = written + neededBytes <= MIN_BUFFER ? 0 : Math.max(neededBytes, expectedBytes - written);
         int bytes = Math.min(Math.clamp(wanted, MIN_BUFFER, MAX_BUFFER), partBytes - filled);
-        byte[] buffer = MemoryBudget.OF_PROCESS.borrow(bytes);
+        byte[] buffer = MemoryBudget.OF_PROCESS.borrow(bytes, Math.min(wanted, partBytes - filled));
         part.add(ByteBuffer.wrap(buffer, 0, Math.min(buffer.length, partBytes - filled)));
     }
 

@@ -1,0 +1,131 @@
+package org.scoutfs.archive.store;
+
+import static org.scoutfs.archive.store.ArchiveStore.PART_BYTES;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.transfer.Ahead;
+import org.scoutfs.archive.transfer.StoreLink;
+
+/**
+ * Fetches the parts of a {@link StoredObject} before they are read. One transfer has one part, or several neighbours if
+ * the link {@linkplain StoreLink#prefersLongRequests prefers that}. Not thread-safe.
+ */
+final class PartsAhead implements AutoCloseable {
+    private static final int MAX_PARTS_TOGETHER = 4;
+
+    private final StoredObject object;
+    private final ObjectBytes bytes;
+    private final PartTable table;
+    private final ObjectFooter footer;
+    private final StoreLink link;
+    private final Ahead<Map<Long, MemorySegment>> ahead;
+
+    /** The sound parts of the last transfer that were not taken yet, by number. */
+    private Map<Long, MemorySegment> fetched = new HashMap<>();
+
+    private long expectedEnd;
+
+    PartsAhead(StoredObject object, ObjectBytes bytes, PartTable table, ObjectFooter footer, StoreLink link) {
+        this.object = object;
+        this.bytes = bytes;
+        this.table = table;
+        this.footer = footer;
+        this.link = link;
+        this.ahead = new Ahead<>(link, new Steps());
+    }
+
+    /** See {@link PartSource#expect}. */
+    void expect(long endPart) {
+        expectedEnd = Math.min(endPart, footer.parts());
+    }
+
+    /** Whether a part is being fetched, or has already been fetched. */
+    boolean has(long part) {
+        return fetched.containsKey(part) || ahead.has(part);
+    }
+
+    /**
+     * Starts to fetch the next parts, and returns this one. Its memory is valid until the next call.
+     *
+     * @return null if the caller has to read the part
+     */
+    @Nullable
+    MemorySegment take(long part) throws IOException {
+        if (!fetched.containsKey(part)) {
+            // The memory of the last transfer is about to go back to the link.
+            fetched.clear();
+            fetched = Objects.requireNonNullElse(ahead.take(part), fetched);
+        }
+        return fetched.remove(part);
+    }
+
+    @Override
+    public void close() {
+        fetched.clear();
+        ahead.close();
+    }
+
+    private final class Steps implements Ahead.Steps<Map<Long, MemorySegment>> {
+        @Override
+        public long next(long from) {
+            long part = from < expectedEnd ? table.next(from) : expectedEnd;
+            return part < expectedEnd ? part : -1;
+        }
+
+        @Override
+        public long bytes(long part) {
+            long maxEnd = Math.min(expectedEnd, part + (link.prefersLongRequests() ? MAX_PARTS_TOGETHER : 1));
+            long end = part + 1;
+            while (end < maxEnd && isWhole(end - 1) && isWhole(end)) {
+                end++;
+            }
+            return (end - part) * PART_BYTES;
+        }
+
+        /** Whether a part is stored with its full size, so that the next stored part follows it directly. */
+        private boolean isWhole(long part) {
+            return table.next(part) == part && table.storedBytes(part, footer.partBytes(part)) == PART_BYTES;
+        }
+
+        @Override
+        public long end(long part, long memoryBytes) {
+            return part + memoryBytes / PART_BYTES;
+        }
+
+        @Override
+        public Map<Long, MemorySegment> run(long first, StoreLink.Slot slot) throws IOException {
+            MemorySegment buffer = MemorySegment.ofArray(slot.buffer());
+            Map<Long, MemorySegment> sound = new HashMap<>();
+            if (buffer.byteSize() == PART_BYTES) {
+                sound.put(first, object.readStored(first, buffer));
+                slot.moved(table.storedBytes(first, footer.partBytes(first)));
+            } else if (readTogether(first, buffer)) {
+                for (long part = first; part < end(first, buffer.byteSize()); part++) {
+                    MemorySegment contents = buffer.asSlice((part - first) * PART_BYTES, PART_BYTES);
+                    if (object.isSound(part, contents)) {
+                        sound.put(part, contents);
+                    }
+                }
+                slot.moved(buffer.byteSize());
+            }
+            return sound;
+        }
+
+        /**
+         * Returns false for a fault of the object. Each part is then read alone, so that only the damaged ones fail.
+         */
+        private boolean readTogether(long first, MemorySegment to) throws IOException {
+            try {
+                return bytes.read(to.asByteBuffer(), table.position(first));
+            } catch (ObjectException e) {
+                return false;
+            }
+        }
+    }
+}

@@ -74,6 +74,8 @@ final class VisitorThread implements CatalogSource.Visitor, AutoCloseable {
             switch (e.getCause()) {
                 case FsException fs -> throw fs;
                 case IOException io -> throw io;
+                case RuntimeException bug -> throw bug;
+                case Error error -> throw error;
                 case null, default -> throw e;
             }
         }

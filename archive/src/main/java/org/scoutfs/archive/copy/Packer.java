@@ -130,7 +130,7 @@ final class Packer implements AutoCloseable {
         pack = null;
         files.clear();
         try (open) {
-            // Nothing may write into the store after its lock is given up.
+            // Wait, so that no upload of this archiver goes on after the store's lock is given up.
             discardPrevious();
         }
     }

@@ -62,21 +62,35 @@ public final class RecordCheck {
         VolumeIndexes indexes = volume.indexes();
         Set<Long> dropped = check(List.copyOf(pending));
         Deque<Future<List<FileFacts>>> reading = new ArrayDeque<>();
-        for (SeqEntry next = new SeqEntry(seq, 0); ; ) {
-            List<SeqEntry> batch = indexes == null ? volume.changed(next, BATCH) : indexes.changedInodes(next, BATCH);
-            List<Long> inos = batch.stream().map(SeqEntry::ino).toList();
-            if (indexes == null) {
-                dropped.addAll(check(inos));
-            } else if (!inos.isEmpty()) {
-                reading.add(startReading(indexes, inos, threads));
+        try {
+            for (SeqEntry next = new SeqEntry(seq, 0); ; ) {
+                List<SeqEntry> batch =
+                        indexes == null ? volume.changed(next, BATCH) : indexes.changedInodes(next, BATCH);
+                List<Long> inos = batch.stream().map(SeqEntry::ino).toList();
+                if (indexes == null) {
+                    dropped.addAll(check(inos));
+                } else if (!inos.isEmpty()) {
+                    reading.add(startReading(indexes, inos, threads));
+                }
+                while (reading.size() > (inos.size() < BATCH ? 0 : BATCHES_AHEAD)) {
+                    dropped.addAll(checkRecent(await(reading.remove()), seconds));
+                }
+                if (batch.isEmpty()) {
+                    return dropped;
+                }
+                next = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
             }
-            while (reading.size() > (inos.size() < BATCH ? 0 : BATCHES_AHEAD)) {
-                dropped.addAll(checkRecent(await(reading.remove()), seconds));
-            }
-            if (batch.isEmpty()) {
-                return dropped;
-            }
-            next = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
+        } finally {
+            // After a failure, the caller may close the volume.
+            reading.forEach(RecordCheck::discard);
+        }
+    }
+
+    private static void discard(Future<List<FileFacts>> facts) {
+        try {
+            List<FileFacts> _ = await(facts);
+        } catch (FsException | IOException e) {
+            // The check has failed already.
         }
     }
 

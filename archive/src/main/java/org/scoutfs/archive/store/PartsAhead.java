@@ -10,6 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.transfer.Ahead;
+import org.scoutfs.archive.transfer.Awaited;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**
@@ -19,17 +20,29 @@ import org.scoutfs.archive.transfer.StoreLink;
 final class PartsAhead implements AutoCloseable {
     private static final int MAX_PARTS_TOGETHER = 4;
 
+    /** While the processors are the limit, more long transfers than fit into this would only take memory. */
+    private static final long MAX_LONG_BYTES = 128L << 20;
+
     private final StoredObject object;
     private final ObjectBytes bytes;
     private final PartTable table;
     private final ObjectFooter footer;
     private final StoreLink link;
-    private final Ahead<Map<Long, MemorySegment>> ahead;
+    private final Ahead<Fetched> ahead;
 
-    /** The sound parts of the last transfer that were not taken yet, by number. */
-    private Map<Long, MemorySegment> fetched = new HashMap<>();
-
+    private Fetched fetched = Fetched.none();
     private long expectedEnd;
+
+    /**
+     * The result of a transfer for the parts from {@code first} to just before {@code end}.
+     *
+     * @param sound those that are not damaged and were not taken yet, by number
+     */
+    private record Fetched(long first, long end, Map<Long, MemorySegment> sound) {
+        static Fetched none() {
+            return new Fetched(0, 0, new HashMap<>());
+        }
+    }
 
     PartsAhead(StoredObject object, ObjectBytes bytes, PartTable table, ObjectFooter footer, StoreLink link) {
         this.object = object;
@@ -47,7 +60,7 @@ final class PartsAhead implements AutoCloseable {
 
     /** Whether a part is being fetched, or has already been fetched. */
     boolean has(long part) {
-        return fetched.containsKey(part) || ahead.has(part);
+        return fetched.sound.containsKey(part) || ahead.has(part);
     }
 
     /**
@@ -57,32 +70,36 @@ final class PartsAhead implements AutoCloseable {
      */
     @Nullable
     MemorySegment take(long part) throws IOException {
-        if (!fetched.containsKey(part)) {
+        if (part < fetched.first || part >= fetched.end) {
             // The memory of the last transfer is about to go back to the link.
-            fetched.clear();
+            fetched = Fetched.none();
             fetched = Objects.requireNonNullElse(ahead.take(part), fetched);
         }
-        return fetched.remove(part);
+        return fetched.sound.remove(part);
     }
 
     @Override
     public void close() {
-        fetched.clear();
+        fetched = Fetched.none();
         ahead.close();
     }
 
-    private final class Steps implements Ahead.Steps<Map<Long, MemorySegment>> {
+    private final class Steps implements Ahead.Steps<Fetched> {
         @Override
         public long next(long from) {
             long part = from < expectedEnd ? table.next(from) : expectedEnd;
-            return part < expectedEnd ? part : -1;
+            return part < expectedEnd && !hasEnough() ? part : -1;
+        }
+
+        private boolean hasEnough() {
+            return link.reservedBytes() >= MAX_LONG_BYTES && link.prefersLongRequests() && !Awaited.isNow();
         }
 
         @Override
         public long bytes(long part) {
             long maxEnd = Math.min(expectedEnd, part + (link.prefersLongRequests() ? MAX_PARTS_TOGETHER : 1));
             long end = part + 1;
-            while (end < maxEnd && isWhole(end - 1) && isWhole(end)) {
+            while (end < maxEnd && isWhole(end - 1) && isWhole(end) && !ahead.has(end)) {
                 end++;
             }
             return (end - part) * PART_BYTES;
@@ -99,14 +116,15 @@ final class PartsAhead implements AutoCloseable {
         }
 
         @Override
-        public Map<Long, MemorySegment> run(long first, StoreLink.Slot slot) throws IOException {
+        public Fetched run(long first, StoreLink.Slot slot) throws IOException {
             MemorySegment buffer = MemorySegment.ofArray(slot.buffer());
+            long end = end(first, buffer.byteSize());
             Map<Long, MemorySegment> sound = new HashMap<>();
             if (buffer.byteSize() == PART_BYTES) {
                 sound.put(first, object.readStored(first, buffer));
                 slot.moved(table.storedBytes(first, footer.partBytes(first)));
             } else if (readTogether(first, buffer)) {
-                for (long part = first; part < end(first, buffer.byteSize()); part++) {
+                for (long part = first; part < end; part++) {
                     MemorySegment contents = buffer.asSlice((part - first) * PART_BYTES, PART_BYTES);
                     if (object.isSound(part, contents)) {
                         sound.put(part, contents);
@@ -114,7 +132,7 @@ final class PartsAhead implements AutoCloseable {
                 }
                 slot.moved(buffer.byteSize());
             }
-            return sound;
+            return new Fetched(first, end, sound);
         }
 
         /**

@@ -1,8 +1,9 @@
 package org.scoutfs.archive.transfer;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 public final class Ahead<T> implements AutoCloseable {
     private final StoreLink link;
     private final Steps<T> steps;
-    private final Map<Long, Started<T>> started = new HashMap<>();
+    private final NavigableMap<Long, Started<T>> started = new TreeMap<>();
     /**
      * The transfer whose result was returned last. It stays open, because that result may be in the memory of its slot.
      */
     private @Nullable Transfer<T> taken;
 
-    /** A transfer, and the first step that it does not cover. */
-    private record Started<T>(Transfer<T> transfer, long end) {}
+    /** A transfer for the steps from {@code first} to just before {@code end}. */
+    private record Started<T>(Transfer<T> transfer, long first, long end) {}
 
     /** Defines which steps exist, and how to run them. */
     public interface Steps<T> {
@@ -47,7 +48,12 @@ public final class Ahead<T> implements AutoCloseable {
 
     /** Whether a step was started and its result has not been taken yet. */
     public boolean has(long step) {
-        return started.containsKey(step);
+        return covering(step) != null;
+    }
+
+    private @Nullable Started<T> covering(long step) {
+        Map.Entry<Long, Started<T>> last = started.floorEntry(step);
+        return last != null && step < last.getValue().end ? last.getValue() : null;
     }
 
     /**
@@ -58,7 +64,10 @@ public final class Ahead<T> implements AutoCloseable {
      */
     public @Nullable T take(long step) throws IOException {
         closeTaken();
-        Started<T> own = started.remove(step);
+        Started<T> own = covering(step);
+        if (own != null) {
+            started.remove(own.first);
+        }
         taken = own == null ? null : own.transfer;
         startFrom(own == null ? step + 1 : own.end);
         return own == null ? null : own.transfer.await();
@@ -71,14 +80,14 @@ public final class Ahead<T> implements AutoCloseable {
     private void startFrom(long step) {
         for (long next = steps.next(step); next >= 0 && started.size() <= link.depth(); ) {
             long number = next;
-            Started<T> one = started.get(number);
+            Started<T> one = covering(number);
             if (one == null) {
                 long bytes = steps.bytes(number);
                 StoreLink.Slot slot = link.tryTake(bytes);
                 if (slot == null) {
                     return;
                 }
-                one = new Started<>(link.start(slot, own -> steps.run(number, own)), steps.end(number, bytes));
+                one = new Started<>(link.start(slot, own -> steps.run(number, own)), number, steps.end(number, bytes));
                 started.put(number, one);
             }
             next = steps.next(one.end);

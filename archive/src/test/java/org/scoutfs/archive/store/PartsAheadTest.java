@@ -109,6 +109,7 @@ class PartsAheadTest {
             file.write(~contents[6 * PART + 9]);
 
             assertThat(read(object, LongStream.range(0, PARTS))).containsExactly(6L);
+            assertThat(storage.readBytes).as("only that part comes twice").hasValue(contents.length + PART);
         }
     }
 

@@ -10,7 +10,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.transfer.Ahead;
-import org.scoutfs.archive.transfer.Awaited;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**
@@ -19,9 +18,6 @@ import org.scoutfs.archive.transfer.StoreLink;
  */
 final class PartsAhead implements AutoCloseable {
     private static final int MAX_PARTS_TOGETHER = 4;
-
-    /** While the processors are the limit, more long transfers than fit into this would only take memory. */
-    private static final long MAX_LONG_BYTES = 128L << 20;
 
     private final StoredObject object;
     private final ObjectBytes bytes;
@@ -88,11 +84,7 @@ final class PartsAhead implements AutoCloseable {
         @Override
         public long next(long from) {
             long part = from < expectedEnd ? table.next(from) : expectedEnd;
-            return part < expectedEnd && !hasEnough() ? part : -1;
-        }
-
-        private boolean hasEnough() {
-            return link.reservedBytes() >= MAX_LONG_BYTES && link.prefersLongRequests() && !Awaited.isNow();
+            return part < expectedEnd ? part : -1;
         }
 
         @Override

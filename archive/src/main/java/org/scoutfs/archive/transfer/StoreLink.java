@@ -180,16 +180,6 @@ public final class StoreLink {
         }
     }
 
-    /** Returns the memory of this link's transfers, also of those whose results still wait. */
-    public long reservedBytes() {
-        lock.lock();
-        try {
-            return reservedBytes;
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Returns how many transfers are in flight now. */
     public int running() {
         lock.lock();

@@ -26,6 +26,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -71,13 +72,13 @@ class BulkOrderTest {
             public void revoked(long firstIno, long lastIno, boolean keepReadable) {}
 
             @Override
-            public void changed(long ino, boolean contents) {
+            public synchronized void changed(long ino, boolean contents) {
                 told.merge(ino, contents, Boolean::logicalOr);
                 timesTold++;
             }
 
             @Override
-            public void changed(SortedMap<Long, Boolean> inodes) {
+            public synchronized void changed(SortedMap<Long, Boolean> inodes) {
                 told.putAll(inodes);
                 timesTold++;
             }
@@ -302,7 +303,8 @@ class BulkOrderTest {
                 outcomes.add(threads.submit(() -> {
                     List<Integer> all = new ArrayList<>();
                     for (int i = 0; i < 3000; i++) {
-                        start.await();
+                        // If the other thread fails, this one must not wait for ever.
+                        start.await(1, TimeUnit.MINUTES);
                         all.addAll(run(BulkOrder.WRITE, vfs, ROOT, dir, enter("d" + i), file(mine, "x")));
                     }
                     return all;

@@ -27,7 +27,7 @@ final class SegmentWriter {
     /** The blocks that are compressed at once. Compressing one takes longer than adding the records of the next. */
     static final int MAX_PACKING = 3;
 
-    /** More blocks wait for that, so that it goes on while the writer reads or uploads. */
+    /** The most blocks that are queued or being compressed. Compression so goes on while the writer uploads. */
     private static final int MAX_QUEUED = 16;
 
     /** Receives the bytes of a segment in order. */

@@ -40,7 +40,7 @@ final class CopyPlanner {
     private final Settling settling;
     private final Records records;
 
-    /** Whether all of some stores work. That is found out once for each batch. */
+    /** For each set of stores that a file of this batch needs: whether all of them work. */
     private final Map<Set<Long>, Boolean> working = new HashMap<>();
 
     /**

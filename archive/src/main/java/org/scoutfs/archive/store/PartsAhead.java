@@ -128,7 +128,8 @@ final class PartsAhead implements AutoCloseable {
         }
 
         /**
-         * Returns false for a fault of the object. Each part is then read alone, so that only the damaged ones fail.
+         * Returns false if the object is damaged or cold. Each part is then read alone, so that only the damaged ones
+         * fail.
          */
         private boolean readTogether(long first, MemorySegment to) throws IOException {
             try {

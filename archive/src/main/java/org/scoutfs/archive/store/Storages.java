@@ -88,7 +88,7 @@ public final class Storages {
         }
     }
 
-    /** {@link GatheredChecks} gains more by many short transfers. */
+    /** A directory gains nothing by long requests, and {@link GatheredChecks} needs many short ones. */
     private static BooleanSupplier savesRequests(ObjectStorage storage) {
         return () -> storage.isRemote() && Sha256Lanes.OF_HOST == null && BusyProcessors.OF_PROCESS.getAsBoolean();
     }

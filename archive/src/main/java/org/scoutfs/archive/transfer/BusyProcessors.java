@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether the host's processors limit this process: they are hardly idle, and it has a large share of them.
- * Downloads then {@linkplain StoreLink#prefersLongRequests use longer requests}. This optimization takes a tenth off
- * the time to stage large files from a near bucket ({@code bench/run transfers large}). Thread-safe.
+ * Downloads then {@linkplain StoreLink#prefersLongRequests use longer requests}. This optimization takes a twentieth
+ * off an agent's time to stage large files from a near bucket ({@code bench/run transfers large}). Thread-safe.
  */
 public final class BusyProcessors implements BooleanSupplier {
     public static final BusyProcessors OF_PROCESS = new BusyProcessors(System::nanoTime, Ticks::read);

@@ -105,6 +105,12 @@ public final class AgentFixture {
     /** @param all the stores that the agent has */
     public Archiver archiver(ArchiveStore store, List<ArchiveStore> all, CopyOptions options)
             throws FsException, IOException {
+        return archiver(store, all, options, () -> {});
+    }
+
+    /** @param wake is called when the archiver has become due */
+    public Archiver archiver(ArchiveStore store, List<ArchiveStore> all, CopyOptions options, Runnable wake)
+            throws FsException, IOException {
         History before = histories.get(store.id());
         if (before != null && before.isBegun() && before.position().equals(store.position())) {
             // the agent before has ended in order
@@ -113,7 +119,7 @@ public final class AgentFixture {
         History history = new History(volume, store, host);
         histories.put(store.id(), history);
         history.begin();
-        return new Archiver(staging(all, false), store, history, options, new SameThread());
+        return new Archiver(staging(all, false), store, history, options, new SameThread(), wake);
     }
 
     /** The volume is gone when a record is to be set, and comes back for the next pass. */

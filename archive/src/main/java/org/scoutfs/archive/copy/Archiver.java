@@ -266,8 +266,8 @@ public final class Archiver implements AutoCloseable {
     }
 
     /**
-     * Whether a large copy has ended, or other hosts have handed back files that they had taken over to copy, so that a
-     * pass has to process them. Thread-safe.
+     * Whether a large copy or a full pack has ended, or other hosts have handed back files that they had taken over to
+     * copy, so that a pass has to process them. Thread-safe.
      */
     public boolean isDue() {
         return writer.isDue();

@@ -106,7 +106,7 @@ final class ObjectsWriter implements StoreWriter {
                 context, new Job(Job.Kind.COPY, store.id()), new BatchCopies.Items(context.stores(), wake));
         this.copies = new ObjectCopies(context, store, files);
         this.large = new LargeCopies(copies, waiting, threads, threadCount, wake);
-        this.packer = new Packer(store, context.clock(), PACK_NANOS);
+        this.packer = new Packer(store, context.clock(), PACK_NANOS, wake);
     }
 
     @Override
@@ -147,7 +147,8 @@ final class ObjectsWriter implements StoreWriter {
 
     @Override
     public boolean isDue() {
-        return waiting.hasReturned() || large.hasEnded() && !staging.stores().isRetiring(store);
+        return waiting.hasReturned()
+                || (large.hasEnded() || packer.hasEnded()) && !staging.stores().isRetiring(store);
     }
 
     @Override

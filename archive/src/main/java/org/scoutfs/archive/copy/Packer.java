@@ -26,6 +26,7 @@ final class Packer implements AutoCloseable {
     private final ArchiveStore store;
     private final HostClock clock;
     private final long delayNanos;
+    private final Runnable wake;
     private final Map<Long, Result.Written> files = new LinkedHashMap<>();
     private @Nullable PackWriter pack;
     private long sinceNanos;
@@ -33,12 +34,17 @@ final class Packer implements AutoCloseable {
     /** The full pack that is being completed in the background. */
     private @Nullable Transfer<List<Result.Written>> previous;
 
+    /** Whether the upload of {@link #previous} has ended. Its thread sets this. */
+    private volatile boolean previousEnded;
+
     /**
      * Creates a packer.
      *
      * @param delayNanos how long the first file of a pack may wait for other files
+     * @param wake is called when a pack {@linkplain #hasEnded has ended} in the background
      */
-    Packer(ArchiveStore store, HostClock clock, long delayNanos) {
+    Packer(ArchiveStore store, HostClock clock, long delayNanos, Runnable wake) {
+        this.wake = wake;
         this.store = store;
         this.clock = clock;
         this.delayNanos = delayNanos;
@@ -86,21 +92,31 @@ final class Packer implements AutoCloseable {
         previous = link.start(slot, _ -> {
             try (full) {
                 full.finish();
+            } finally {
+                previousEnded = true;
+                wake.run();
             }
             return inFull;
         });
         return complete;
     }
 
+    /** Whether {@link #poll} has files to return, or a failure to throw. Thread-safe. */
+    boolean hasEnded() {
+        return previousEnded;
+    }
+
     /** Returns the files of a pack that has become durable in the background. It does not wait. */
     List<Result.Written> poll() throws IOException {
-        return previous != null && previous.isDone() ? awaitPrevious() : List.of();
+        return hasEnded() ? awaitPrevious() : List.of();
     }
 
     private List<Result.Written> awaitPrevious() throws IOException {
         try (Transfer<List<Result.Written>> finishing = previous) {
             previous = null;
             return finishing == null ? List.of() : finishing.await();
+        } finally {
+            previousEnded = false;
         }
     }
 

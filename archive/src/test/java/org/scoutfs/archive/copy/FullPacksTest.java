@@ -106,6 +106,27 @@ class FullPacksTest {
         assertThat(soundRecords()).isEqualTo(inos.size());
     }
 
+    @Test
+    void aRunningAgentIsWokenForTheRecordsOfAPackThatEndsAfterItsPass() throws Exception {
+        CountDownLatch passEnded = new CountDownLatch(1);
+        CountDownLatch woken = new CountDownLatch(1);
+        beforeFinish = _ -> assertThat(passEnded.await(1, TimeUnit.MINUTES)).isTrue();
+        Archiver archiver = f.archiver(store, List.of(store), new CopyOptions(0, false, 1), woken::countDown);
+        do {
+            archiver.pass(false);
+        } while (archiver.isBehind());
+        assertThat(soundRecords()).isZero();
+        assertThat(archiver.isDue()).isFalse();
+
+        passEnded.countDown();
+
+        assertThat(woken.await(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(archiver.isDue()).isTrue();
+        archiver.pass(false);
+        assertThat(soundRecords()).isEqualTo(FILES_IN_PACK);
+        assertThat(archiver.isDue()).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void theFilesOfAPackThatFailsGetNoRecordsAndComeAgain(int failing) throws Exception {

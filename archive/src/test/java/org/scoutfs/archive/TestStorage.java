@@ -106,8 +106,12 @@ public final class TestStorage {
                     throw new IOException("Input/output error");
                 }
                 reads.add(name);
-                readBytes.addAndGet(((ByteBuffer) arguments[2]).remaining());
-                delay.of(((ByteBuffer) arguments[2]).remaining());
+                List<?> buffers = arguments[2] instanceof List<?> several ? several : List.of(arguments[2]);
+                int bytes = buffers.stream()
+                        .mapToInt(buffer -> ((ByteBuffer) buffer).remaining())
+                        .sum();
+                readBytes.addAndGet(bytes);
+                delay.of(bytes);
             }
             case "orderRestore" -> ordered.add(name);
             case "makeDurable" -> {

@@ -86,10 +86,20 @@ record CountedStorage(
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
-        if (ObjectStorage.isContents(name)) {
-            links.down().awaitRateLimit(to.remaining());
-        }
+        awaitRateLimit(name, to.remaining());
         activity.run(() -> storage.read(name, position, to));
+    }
+
+    @Override
+    public void read(String name, long position, List<ByteBuffer> to) throws IOException {
+        awaitRateLimit(name, ObjectStorage.remaining(to));
+        activity.run(() -> storage.read(name, position, to));
+    }
+
+    private void awaitRateLimit(String name, long bytes) throws IOException {
+        if (ObjectStorage.isContents(name)) {
+            links.down().awaitRateLimit(bytes);
+        }
     }
 
     @Override

@@ -302,6 +302,11 @@ final class PackedLayout implements Layout {
         }
     }
 
+    @FunctionalInterface
+    private interface Request {
+        void send(CopyLocation.Part place) throws IOException;
+    }
+
     /**
      * Reads one copy. The end of the object, which has its table, is read first and cached, so a small file needs only
      * one request.
@@ -360,11 +365,25 @@ final class PackedLayout implements Layout {
             return true;
         }
 
+        @Override
+        public boolean read(List<ByteBuffer> to, long position) throws IOException {
+            if (position < 0 || position + ObjectStorage.remaining(to) > part.bytes()) {
+                return false;
+            }
+            fetch(now -> storage.read(now.object(), now.offset() + position, to));
+            return true;
+        }
+
         private void fetch(ByteBuffer to, long position) throws IOException {
             int start = to.position();
+            fetch(now -> storage.read(now.object(), now.offset() + position, to.position(start)));
+        }
+
+        /** Sends a request to the place where the copy is now. */
+        private void fetch(Request request) throws IOException {
             part = part(follow(new CopyLocation(name, part), now -> {
                 try {
-                    storage.read(now.object(), now.offset() + position, to.position(start));
+                    request.send(now);
                     return true;
                 } catch (NoSuchFileException e) {
                     return false;

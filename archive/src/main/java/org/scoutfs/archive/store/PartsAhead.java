@@ -4,7 +4,9 @@ import static org.scoutfs.archive.store.ArchiveStore.PART_BYTES;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -109,20 +111,20 @@ final class PartsAhead implements AutoCloseable {
 
         @Override
         public Fetched run(long first, StoreLink.Slot slot) throws IOException {
-            MemorySegment buffer = MemorySegment.ofArray(slot.buffer());
-            long end = end(first, buffer.byteSize());
+            List<byte[]> buffers = slot.buffers(PART_BYTES);
+            long end = first + buffers.size();
             Map<Long, MemorySegment> sound = new HashMap<>();
-            if (buffer.byteSize() == PART_BYTES) {
-                sound.put(first, object.readStored(first, buffer));
+            if (buffers.size() == 1) {
+                sound.put(first, object.readStored(first, MemorySegment.ofArray(buffers.getFirst())));
                 slot.moved(table.storedBytes(first, footer.partBytes(first)));
-            } else if (readTogether(first, buffer)) {
+            } else if (readTogether(first, buffers)) {
                 for (long part = first; part < end; part++) {
-                    MemorySegment contents = buffer.asSlice((part - first) * PART_BYTES, PART_BYTES);
+                    MemorySegment contents = MemorySegment.ofArray(buffers.get((int) (part - first)));
                     if (object.isSound(part, contents)) {
                         sound.put(part, contents);
                     }
                 }
-                slot.moved(buffer.byteSize());
+                slot.moved((end - first) * PART_BYTES);
             }
             return new Fetched(first, end, sound);
         }
@@ -131,9 +133,9 @@ final class PartsAhead implements AutoCloseable {
          * Returns false if the object is damaged or cold. Each part is then read alone, so that only the damaged ones
          * fail.
          */
-        private boolean readTogether(long first, MemorySegment to) throws IOException {
+        private boolean readTogether(long first, List<byte[]> to) throws IOException {
             try {
-                return bytes.read(to.asByteBuffer(), table.position(first));
+                return bytes.read(to.stream().map(ByteBuffer::wrap).toList(), table.position(first));
             } catch (ObjectException e) {
                 return false;
             }

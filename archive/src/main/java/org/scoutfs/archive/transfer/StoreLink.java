@@ -2,6 +2,8 @@ package org.scoutfs.archive.transfer;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
@@ -77,7 +79,7 @@ public final class StoreLink {
         private final long startNanos = now();
         private final int startDepth = depth.get();
         private final long refusalsBefore = refusals;
-        private byte @Nullable [] buffer;
+        private final List<byte[]> buffers = new ArrayList<>();
         private boolean ended;
         private boolean closed;
 
@@ -94,16 +96,24 @@ public final class StoreLink {
          * is closed.
          */
         public byte[] buffer() {
-            if (buffer == null) {
-                buffer = budget.buffer(Math.toIntExact(bytes));
+            return buffers(Math.toIntExact(bytes)).getFirst();
+        }
+
+        /**
+         * Returns the memory of the slot like {@link #buffer}, but in buffers of one size. The next transfer can reuse
+         * them whatever its length is.
+         */
+        public List<byte[]> buffers(int eachBytes) {
+            while (buffers.isEmpty() || (long) buffers.size() * eachBytes < bytes) {
+                buffers.add(budget.buffer(eachBytes));
             }
-            return buffer;
+            return List.copyOf(buffers);
         }
 
         /** Gives the slot a buffer of its size that the caller has filled, and returns an unused buffer in exchange. */
         public byte[] exchange(byte[] filled) {
             byte[] unused = buffer();
-            buffer = filled;
+            buffers.set(0, filled);
             return unused;
         }
 
@@ -143,8 +153,9 @@ public final class StoreLink {
                 if (!closed) {
                     closed = true;
                     reservedBytes -= bytes;
-                    budget.free(bytes, buffer);
-                    buffer = null;
+                    budget.free(bytes, null);
+                    buffers.forEach(budget::giveBack);
+                    buffers.clear();
                     freed.signalAll();
                 }
             } finally {

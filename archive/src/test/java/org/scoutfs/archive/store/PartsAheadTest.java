@@ -9,8 +9,11 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +34,7 @@ class PartsAheadTest {
 
     private final byte[] contents = AgentFixture.bytes(1, PARTS * PART - 100);
     private final MemorySegment buffer = MemorySegment.ofArray(new byte[PART]);
+    private final MemoryBudget budget = new MemoryBudget(256 << 20);
     private AgentFixture f;
     private TestStorage storage;
     private ArchiveStore store;
@@ -39,7 +43,7 @@ class PartsAheadTest {
     void make(@TempDir Path dir) throws IOException {
         f = new AgentFixture(dir, true);
         storage = new TestStorage(f.root);
-        store = storage.open(StoreLinks.of(f.host, new MemoryBudget(256 << 20), () -> true));
+        store = storage.open(StoreLinks.of(f.host, budget, () -> true));
     }
 
     /** Also reads the copy once, because a link makes no long request before it has seen a quick one. */
@@ -87,6 +91,19 @@ class PartsAheadTest {
                     .hasSize(5);
             assertThat(storage.readBytes).hasValue(contents.length);
         }
+    }
+
+    @Test
+    void aLongRequestLeavesBuffersThatShortOnesCanUse() throws Exception {
+        Set<Object> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
+        try (StoredObject object = open(archive())) {
+            for (long part = 0; part < PARTS; part++) {
+                arrays.add(object.borrowPart(part, buffer).heapBase().orElseThrow());
+            }
+        }
+
+        assertThat(arrays).extracting(array -> ((byte[]) array).length).containsOnly(PART);
+        assertThat(arrays.contains(budget.borrow(PART))).isTrue();
     }
 
     @Test

@@ -111,7 +111,7 @@ final class ColdObjects {
     /** Reads one byte, and returns whether the server refuses that because the object is cold. */
     private boolean refusesRead(String name) throws IOException {
         try {
-            int _ = bucket.withFewTries().read(name, 0, ByteBuffer.allocate(1));
+            long _ = bucket.withFewTries().read(name, 0, List.of(ByteBuffer.allocate(1)));
             return false;
         } catch (RefusedException e) {
             // Any other refusal is reported to whoever needs the contents.

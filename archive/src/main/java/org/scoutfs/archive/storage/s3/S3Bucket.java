@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RetriedRequests;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.http.SdkHttpResponse;
@@ -121,10 +123,10 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     /**
      * Reads a range with one request.
      *
-     * @return the number of bytes read. The position of the buffer does not change
+     * @return the number of bytes read. The positions of the buffers do not change
      */
-    int read(String object, long position, ByteBuffer to) throws IOException {
-        String range = "bytes=" + position + "-" + (position + to.remaining() - 1);
+    long read(String object, long position, List<ByteBuffer> to) throws IOException {
+        String range = "bytes=" + position + "-" + (position + ObjectStorage.remaining(to) - 1);
         return requests.send("read " + describe(object), () -> {
             try (ResponseInputStream<GetObjectResponse> input = client.getObject(
                     request -> request.bucket(bucket()).key(key(object)).range(range))) {
@@ -137,12 +139,17 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         });
     }
 
-    private static int readFully(ResponseInputStream<GetObjectResponse> input, ByteBuffer to) throws IOException {
+    private static long readFully(ResponseInputStream<GetObjectResponse> input, List<ByteBuffer> to)
+            throws IOException {
         long announced = input.response().contentLength();
-        int expected = (int) Math.min(to.remaining(), announced);
-        int count = to.hasArray()
-                ? input.readNBytes(to.array(), to.arrayOffset() + to.position(), expected)
-                : readInPieces(input, to.slice(to.position(), expected));
+        long expected = Math.min(ObjectStorage.remaining(to), announced);
+        long count = 0;
+        for (ByteBuffer buffer : to) {
+            int bytes = (int) Math.min(buffer.remaining(), expected - count);
+            count += buffer.hasArray()
+                    ? input.readNBytes(buffer.array(), buffer.arrayOffset() + buffer.position(), bytes)
+                    : readInPieces(input, buffer.slice(buffer.position(), bytes));
+        }
         if (count < expected) {
             throw new EOFException("the answer ended after " + count + " of " + announced + " bytes");
         }

@@ -114,11 +114,17 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
-        int wanted = to.remaining();
+        read(name, position, List.of(to));
+        to.position(to.limit());
+    }
+
+    @Override
+    public void read(String name, long position, List<ByteBuffer> to) throws IOException {
+        long wanted = ObjectStorage.remaining(to);
         if (wanted == 0) {
             return;
         }
-        int count;
+        long count;
         try {
             count = bucket.read(name, position, to);
             cold.wasRead(name);
@@ -131,7 +137,6 @@ public final class S3Storage implements ObjectStorage {
         if (count < wanted) {
             throw new EOFException(bucket.describe(name) + " ends before " + (position + wanted));
         }
-        to.position(to.limit());
     }
 
     private IOException unreadable(String name, RefusedException refused) throws IOException {

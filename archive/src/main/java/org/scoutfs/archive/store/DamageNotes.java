@@ -31,6 +31,9 @@ public final class DamageNotes {
     /** The number used for the note that no list has some inherited copies. */
     public static final long LOST_LISTS = Long.MAX_VALUE - 1;
 
+    /** The number used for the note about damaged copies that are not noted under their files' numbers. */
+    public static final long OTHER_COPIES = Long.MAX_VALUE - 2;
+
     /** The most notes that one process writes. A lost disk would otherwise cause millions. */
     public static final int MAX_NOTES = 1000;
 
@@ -71,7 +74,7 @@ public final class DamageNotes {
     }
 
     public static boolean isOfFile(long number) {
-        return number != CATALOG && number != DISAGREEMENT && number < LOST_LISTS;
+        return number != CATALOG && number != DISAGREEMENT && number < OTHER_COPIES;
     }
 
     /**

@@ -65,6 +65,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private final AgentLog log;
     private final Verifier.Options options;
     private final TableRenewal tables;
+    private final OtherDamage damage;
     private final Catalog catalog;
 
     /** The store's own catalog, and those that it has inherited. */
@@ -91,7 +92,12 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private long replaced;
     private boolean lacksStates;
 
-    EarlierVerifier(ArchiveContext context, ArchiveStore store, Verifier.Options options, TableRenewal tables)
+    EarlierVerifier(
+            ArchiveContext context,
+            ArchiveStore store,
+            Verifier.Options options,
+            TableRenewal tables,
+            OtherDamage damage)
             throws FsException {
         this.statuses = new FileStatuses(context);
         this.volume = context.volume();
@@ -101,6 +107,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         this.log = context.log();
         this.options = options;
         this.tables = tables;
+        this.damage = damage;
         this.catalog = new Catalog(store.storage(), clock);
         this.search = new ObjectSearch(store);
         this.moves = new ListRebuilder(store, log);
@@ -376,7 +383,12 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             return;
         }
         count(new Counts(0, 0, 0, 1, 0));
-        log.problem(describe(damaged) + end);
+        String text = describe(damaged) + end;
+        log.problem(text);
+        // A copy that no list has is covered by the note about lists.
+        if (damaged.copy().resolved()) {
+            damage.note(text);
+        }
     }
 
     private String describe(Lost<Need> damaged) throws IOException {

@@ -277,6 +277,10 @@ public final class ScheduledVerification {
         if (!entries.isEmpty() || !readEarlier(budget)) {
             return false;
         }
+        if (reading().counts().cold() == 0) {
+            // A comparison of checksums does not find all that a read has found.
+            verifier.removeOtherDamageBefore(reading().beganSeconds());
+        }
         state = state.with(Part.READ, reading())
                 .with(Part.READING, null)
                 .with(Part.EARLIER, null)

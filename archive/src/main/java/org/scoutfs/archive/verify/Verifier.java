@@ -76,6 +76,7 @@ public final class Verifier {
     private final SoundCopies sound;
     private final ObjectSearch search;
     private final TableRenewal tables;
+    private final OtherDamage otherDamage;
     private final EarlierVerifier earlier;
     private final ListRebuilder moves;
     private final PresentCopies present;
@@ -103,7 +104,10 @@ public final class Verifier {
     private PresentCopies.@Nullable Read readEarly;
 
     private boolean waiting;
-    private boolean verifiesEarlier;
+
+    /** The Unix time at which {@link #verifyAll} began; null if it was not called, or has been finished. */
+    private @Nullable Long allBeganSeconds;
+
     private long unarchived;
     private long excluded;
     private long repaired;
@@ -138,7 +142,8 @@ public final class Verifier {
         this.sound = new SoundCopies(volume, store, clock, log);
         this.search = new ObjectSearch(store);
         this.tables = new TableRenewal(store, log, options.repair, Ownership.isOwner(volume, store));
-        this.earlier = new EarlierVerifier(context, store, options, tables);
+        this.otherDamage = new OtherDamage(store.damage(), clock, Ownership.isOwner(volume, store));
+        this.earlier = new EarlierVerifier(context, store, options, tables, otherDamage);
         this.moves = new ListRebuilder(store, log);
         this.noted = Ownership.isOwner(volume, store) ? store.damage().inos() : Set.of();
         this.present = new PresentCopies(store, sound, tables, noted, this.options.restoreCold);
@@ -153,6 +158,7 @@ public final class Verifier {
      * the copies that only earlier states need.
      */
     public void verifyAll() throws FsException, IOException, InterruptedException {
+        long beganSeconds = clock.wallTime().seconds();
         verifyCatalog(true);
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
         for (List<Long> inos = index.nextInos(); !inos.isEmpty(); inos = index.nextInos()) {
@@ -162,7 +168,7 @@ public final class Verifier {
         }
         verifyAdded();
         removeObsoleteNotes();
-        verifiesEarlier = true;
+        allBeganSeconds = beganSeconds;
     }
 
     EarlierVerifier earlier() {
@@ -172,6 +178,13 @@ public final class Verifier {
     void removeObsoleteNotes() throws FsException {
         if (!noted.isEmpty()) {
             tryToWrite(() -> DamagedCopies.removeObsolete(volume, store));
+        }
+    }
+
+    /** Call this when all copies have been read since a Unix time. */
+    void removeOtherDamageBefore(long seconds) throws FsException {
+        if (!earlier.lacksStates()) {
+            tryToWrite(() -> otherDamage.removeIfBefore(seconds));
         }
     }
 
@@ -288,10 +301,12 @@ public final class Verifier {
                 .findFirst()
                 .ifPresent(first -> {
                     contradictions++;
-                    log.problem(volume.name(copy.ino()) + ": its copy in " + store.location() + " has the SHA-256 "
+                    String text = volume.name(copy.ino()) + ": its copy in " + store.location() + " has the SHA-256 "
                             + own.sha256() + ", but the first copy of that version, in " + stores.shown(first.store())
                             + ", has " + first.sha256()
-                            + "; get the file from that store with 'scoutfs archive restore --path', and replace it");
+                            + "; get the file from that store with 'scoutfs archive restore --path', and replace it";
+                    log.problem(text);
+                    otherDamage.note(text);
                 });
     }
 
@@ -447,10 +462,13 @@ public final class Verifier {
         verifyAfterPackSearch();
         waiting = false;
         writeTimes();
-        if (verifiesEarlier) {
-            verifiesEarlier = false;
+        if (allBeganSeconds != null) {
+            long beganSeconds = allBeganSeconds;
+            allBeganSeconds = null;
             // This comes last, because after a repair only the earlier states refer to a file's old location.
             earlier.verifyAll();
+            // A finding of the first second is from the command before this one.
+            removeOtherDamageBefore(beganSeconds + 1);
         }
     }
 

@@ -187,6 +187,54 @@ class EarlierCopiesTest {
     }
 
     @Test
+    void theDamageIsNotedUntilAllCopiesWereFoundSound() throws Exception {
+        f.cluster.run(() -> {
+            long ino = saved(LARGE).getFirst();
+            damage(f.packed, f.record(ino, f.packed).location(), "flipped");
+            f.remove(ino);
+
+            assertThat(verifyAll(f.packed, false).damaged()).isOne();
+            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.OTHER_COPIES);
+            assertThat(Objects.requireNonNull(f.packed.damage().get(DamageNotes.OTHER_COPIES))
+                            .text())
+                    .contains(", as the state of ");
+
+            Verifier ofOneFile = f.verifier(f.packed, true);
+            ofOneFile.add(saved(SMALL).getFirst());
+            ofOneFile.finish();
+            ofOneFile.removeObsoleteNotes();
+            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.OTHER_COPIES);
+
+            assertThat(verifyAll(f.packed, true).damaged()).isZero();
+            assertThat(f.packed.damage().inos()).isEmpty();
+        });
+    }
+
+    @Test
+    void onlyARoundThatBeganAfterTheFindingRemovesTheNote() throws Exception {
+        f.cluster.run(() -> {
+            List<Long> inos = saved(SMALL, SMALL, SMALL, SMALL);
+            CopyLocation first = f.record(inos.getFirst(), f.packed).location();
+            byte[] sound = Files.readAllBytes(TestStores.path(f.packed, first));
+            for (long ino : inos) {
+                f.remove(ino);
+            }
+            f.volume.sync();
+            assertThat(run(2 * SMALL + 1000, false)).endsWith("sound 2, damaged 0; the next run goes on");
+            damage(f.packed, first, "flipped");
+            assertThat(verifyAll(f.packed, false).damaged()).isOne();
+
+            assertThat(run(1L << 40, false)).endsWith("sound 2, damaged 0; the round is complete");
+            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.OTHER_COPIES);
+
+            Files.write(TestStores.path(f.packed, first), sound);
+            f.node.clock.sleep(TimeUnit.SECONDS.toNanos(1));
+            assertThat(run(1L << 40, false)).endsWith("sound 4, damaged 0; the round is complete");
+            assertThat(f.packed.damage().inos()).isEmpty();
+        });
+    }
+
+    @Test
     void whatAPruneRemovesMeanwhileIsNoDamage() throws Exception {
         f.cluster.run(() -> {
             for (long ino : saved(SMALL, LARGE)) {

@@ -53,11 +53,6 @@ final class DaemonFlags {
                 "-XX:-UsePerfData",
                 // What a commit does once is compiled after hundreds of them, and each fsync waits for it.
                 "-XX:CompileThresholdScaling=0.5",
-                // The optimizing compiler gets only what is really hot: ten times the JVM's thresholds.
-                "-XX:Tier4InvocationThreshold=50000",
-                "-XX:Tier4MinInvocationThreshold=6000",
-                "-XX:Tier4CompileThreshold=150000",
-                "-XX:Tier4BackEdgeThreshold=400000",
                 "-XX:+ErrorFileToStderr",
                 "-XX:-DumpReplayDataOnError",
                 // What was half done must not be committed: as kill -9, from which the next mount recovers.

@@ -141,10 +141,13 @@ public final class History {
         if (StoreHistory.DAMAGED.equals(stored)) {
             return "the store's record of its history is damaged";
         }
+        // The volume may have one token that the store lacks, from an agent that died in its first minute.
+        if (stored == null && tokens.size() > 1) {
+            return "the store has no record of its history, so it probably lacks what was last written to it";
+        }
         // Volume and store share a history if they share a token. If the store has no token, compare the seqs instead.
-        // The volume may still have one token, from an agent that died in its first minute.
         boolean follows = stored == null
-                ? tokens.size() <= 1 && Long.compareUnsigned(store.position().seq(), volume.stableSeq()) <= 0
+                ? Long.compareUnsigned(store.position().seq(), volume.stableSeq()) <= 0
                 : tokens.contains(stored.token());
         return follows ? null : "the volume went back to a snapshot, or was restored";
     }

@@ -113,6 +113,15 @@ class HistoryTest {
     }
 
     @Test
+    void aStoreThatLacksItsHistoryIsBlamedAndNotTheVolume() throws Exception {
+        begun(null);
+        begun(null);
+        store.storage().delete(List.of("history"));
+        begun("the store has no record of its history, so it probably lacks what was last written to it");
+        begun(null);
+    }
+
+    @Test
     void aStoreOfAnEarlierReleaseIsFollowedOnUnlessItIsAhead() throws Exception {
         f.volume.create(bytes(1, 10));
         store.savePosition(at(1));

@@ -22,6 +22,8 @@ NEAR, FAR = "https://127.0.0.1:9000", "https://127.0.0.1:9001"
 USER = 1000
 CATALOG_SECONDS = 10
 WARM_UP_SECONDS = 150
+# How often the agent looks for changed files, by default.
+POLL_SECONDS = 5
 # The agent renews its lock every 45 s. It is suspended only while that is not due.
 FRESH_LOCK_SECONDS = 20
 RUNNING, FRESH = "a running agent", "a fresh command"
@@ -152,7 +154,10 @@ class Site:
         while any(time.time() - Path("objects/ours", self.name, store, "lock").stat().st_mtime > FRESH_LOCK_SECONDS for store in self.stores):
             time.sleep(0.2)
         agent.send_signal(signal.SIGSTOP)
+        poll_due = time.monotonic() + POLL_SECONDS
         tree = self.new_tree()
+        # The step begins when the agent's poll is due. Otherwise it would begin with a wait for that timer, which counts if it is short.
+        time.sleep(max(0, poll_due - time.monotonic()))
         self.measure(RUNNING, "store", lambda: agent.send_signal(signal.SIGCONT))
         # A user's release fails for a file that has no copy, so it also shows that storing was complete.
         self.measure(RUNNING, "release", lambda: self.archive("release", tree, user=USER))

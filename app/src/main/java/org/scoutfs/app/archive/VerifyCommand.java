@@ -211,6 +211,7 @@ public final class VerifyCommand extends FilesCommand {
             Ownership.requireOwner(context.volume(), stores);
         }
         boolean sound = true;
+        boolean damaged = false;
         long beganSeconds = context.nowSeconds();
         List<Verifier> verifiers = new ArrayList<>();
         for (ArchiveStore store : stores) {
@@ -229,9 +230,13 @@ public final class VerifyCommand extends FilesCommand {
             log.plain((stores.size() == 1 ? "" : stores.get(i).location() + ": ") + verifier.summary());
             // Any user can give a wrong sum, and that must not make the check of a whole volume fail.
             sound &= verifier.damaged() == 0 && (all || verifier.counts().wrongSums() == 0);
+            damaged |= verifier.damaged() > 0;
             if (all && verifier.damaged() == 0) {
                 StoreMarks.setVerified(context.volume(), stores.get(i).id(), beganSeconds);
             }
+        }
+        if (damaged && !repair) {
+            log.problem("to replace damaged copies from the volume or another store, repeat this with --all --repair");
         }
         return sound;
     }

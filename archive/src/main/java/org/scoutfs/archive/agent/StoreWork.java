@@ -269,7 +269,8 @@ final class StoreWork implements AutoCloseable {
         }
         if (history.dropped() > 0) {
             log.problem(store.location() + " lacks " + Counted.of(history.dropped(), "copy", "copies")
-                    + " that it had, as if it had gone back in time: these files are archived again");
+                    + " that it had: objects were removed or cut short, or it has gone back in time. These files are"
+                    + " archived again");
         }
 
         nextReviewNanos = clock.nanoTime();

@@ -26,6 +26,7 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.transfer.OrderedRequests;
@@ -178,8 +179,8 @@ public final class Gate implements AutoCloseable {
 
     private void reportUnreadable(ObjectStorage.Info object, IOException failure) throws IOException {
         store.checkPresent();
-        alerts.accept(store.location() + "/" + object.name() + " stays, since it or its replacement cannot be read: "
-                + Reason.of(failure));
+        alerts.accept(Storages.where(store.location(), object.name())
+                + " stays, since it or its replacement cannot be read: " + Reason.of(failure));
     }
 
     private boolean isDispensable(ObjectStorage.Info object, List<Claim> claims, Set<CopyLocation> replaced)
@@ -190,7 +191,9 @@ public final class Gate implements AutoCloseable {
                 if (claim.want.who() != Who.UNREADABLE_FILE) {
                     disagreed = true;
                     alerts.accept(witness.alert(
-                            store.location() + "/" + object.name(), Version.of(claim.held.name()), claim.want));
+                            Storages.where(store.location(), object.name()),
+                            Version.of(claim.held.name()),
+                            claim.want));
                 }
                 return false;
             }

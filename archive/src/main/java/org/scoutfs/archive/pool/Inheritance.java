@@ -19,6 +19,7 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.store.GivenUpObjects;
 import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 
@@ -158,7 +159,8 @@ public final class Inheritance {
         } catch (NoSuchFileException e) {
             heir.checkPresent();
         } catch (IllegalArgumentException e) {
-            throw new DamagedObjectException(storage.location() + "/" + name + " is damaged: " + e.getMessage());
+            throw new DamagedObjectException(
+                    Storages.where(storage.location(), name) + " is damaged: " + e.getMessage());
         }
         return records;
     }

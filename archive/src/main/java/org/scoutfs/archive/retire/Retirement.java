@@ -32,6 +32,7 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
@@ -322,7 +323,7 @@ public final class Retirement {
             progress.begin("listing the copies that are needed");
             long unresolved = readNeeds(needed);
             if (unresolved > 0) {
-                log.problem("the lists in " + store.location() + "/" + Inheritance.FOLDER + " lack "
+                log.problem("the lists in " + Storages.where(store.location(), Inheritance.FOLDER) + " lack "
                         + Counted.of(unresolved, "inherited copy", "inherited copies"));
             }
             long pause = FIRST_COLD_NANOS;

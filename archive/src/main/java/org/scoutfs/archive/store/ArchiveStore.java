@@ -683,12 +683,12 @@ public final class ArchiveStore implements AutoCloseable {
         try {
             storage.makeDurable(object.name());
         } catch (IOException e) {
-            throw classify(location() + "/" + object.name(), e);
+            throw classify(Storages.where(location(), object.name()), e);
         }
     }
 
     private String where(CopyLocation location) {
-        return location() + "/" + location.object();
+        return Storages.where(location(), location.object());
     }
 
     /**

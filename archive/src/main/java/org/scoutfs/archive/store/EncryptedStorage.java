@@ -209,7 +209,7 @@ public final class EncryptedStorage implements ObjectStorage {
     }
 
     private String where(String name) {
-        return Storages.withoutOptions(location()) + "/" + name;
+        return Storages.where(location(), name);
     }
 
     /**

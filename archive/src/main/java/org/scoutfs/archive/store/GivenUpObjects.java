@@ -47,7 +47,7 @@ public final class GivenUpObjects {
      */
     public DamagedObjectException whyMissing(CopyLocation location) throws IOException {
         CopyLocation.Part part = location.in();
-        String where = storage.location() + "/" + (part == null ? location.object() : part);
+        String where = Storages.where(storage.location(), part == null ? location.object() : part);
         if (storage.info(note(location.object())) != null) {
             return new GivenUpObjectException(where);
         }

@@ -47,7 +47,7 @@ final class HeldLocks {
         for (Map.Entry<ObjectStorage.Held, Watched> lock : names.entrySet()) {
             if (!(lock.getKey().isHeld() && lock.getValue().entitled.getAsBoolean())
                     && names.containsKey(lock.getKey())) {
-                throw new IOException("this process has not renewed " + location + "/" + lock.getValue().name
+                throw new IOException("this process has not renewed " + Storages.where(location, lock.getValue().name)
                         + " in time, so another one may have taken over the store; this work has to be repeated");
             }
         }

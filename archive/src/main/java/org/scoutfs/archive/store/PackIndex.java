@@ -154,6 +154,6 @@ public final class PackIndex {
     }
 
     private static DamagedObjectException damaged(ObjectStorage storage, ObjectStorage.Info pack, String how) {
-        return new DamagedObjectException("pack " + storage.location() + "/" + pack.name() + ": " + how);
+        return new DamagedObjectException("pack " + Storages.where(storage.location(), pack.name()) + ": " + how);
     }
 }

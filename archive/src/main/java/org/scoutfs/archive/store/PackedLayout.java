@@ -236,7 +236,7 @@ final class PackedLayout implements Layout {
     }
 
     private DamagedObjectException damaged(CopyLocation.Part part, String how) {
-        return new DamagedObjectException("object " + storage.location() + "/" + part + " " + how);
+        return new DamagedObjectException("object " + Storages.where(storage.location(), part) + " " + how);
     }
 
     @Override
@@ -287,7 +287,7 @@ final class PackedLayout implements Layout {
         public CopyLocation finish(ObjectName object, byte[] table) throws IOException {
             if (needsFreeName && storage.info(name) != null) {
                 throw new RejectedObjectException(
-                        "another process has written " + storage.location() + "/" + name + " meanwhile");
+                        "another process has written " + Storages.where(storage.location(), name) + " meanwhile");
             }
             upload.finish();
             if (TableCopy.isKept(fileBytes, upload.checksum())) {
@@ -335,7 +335,7 @@ final class PackedLayout implements Layout {
 
         @Override
         public String where() {
-            return storage.location() + "/" + part;
+            return Storages.where(storage.location(), part);
         }
 
         @Override

@@ -169,7 +169,7 @@ public record SmallObjects(List<CopyLocation> locations) {
             byte[] copy = sound.get(location);
             if (copy == null) {
                 throw new DamagedObjectException(
-                        "object " + storage.location() + "/" + location.in() + " is not what was archived");
+                        "object " + Storages.where(storage.location(), location.in()) + " is not what was archived");
             }
             all.add(new PackWriter.Encoded(location.name(), copy));
         }

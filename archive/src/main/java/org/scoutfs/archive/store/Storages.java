@@ -73,6 +73,11 @@ public final class Storages {
         return isRemote(place) ? place.split("\\?", 2)[0].replaceFirst("(?<![:/])/+$", "") : place;
     }
 
+    /** Returns where an object of a place is, for messages. */
+    public static String where(String place, Object name) {
+        return withoutOptions(place) + "/" + name;
+    }
+
     /** Opens a store, also one whose contents are in another place. */
     public static ArchiveStore openStore(String store, StorageOptions options, Host host) throws IOException {
         ObjectStorage storage = open(store, options, host);

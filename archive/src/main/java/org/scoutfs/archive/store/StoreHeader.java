@@ -157,7 +157,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
             // If the header cannot be read, the whole store is down.
             throw new IOException(storage.location() + ": " + e.getMessage(), e);
         }
-        return parse(text, storage.location() + "/" + NAME, storage::recoveryAdvice);
+        return parse(text, Storages.where(storage.location(), NAME), storage::recoveryAdvice);
     }
 
     static StoreHeader parse(String text, String where) throws IOException {

@@ -66,7 +66,7 @@ record TableCopy(long bytes, String checksum, byte[] table) {
      */
     static void compare(ObjectStorage storage, ObjectStorage.Info object) throws IOException {
         TableCopy written = read(storage, object.name());
-        String where = storage.location() + "/" + object.name();
+        String where = Storages.where(storage.location(), object.name());
         if (written != null && written.bytes != object.bytes()) {
             throw new DamagedObjectException(
                     "object " + where + " has " + object.bytes() + " bytes, and was written with " + written.bytes);

@@ -14,6 +14,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
@@ -101,7 +102,7 @@ final class CatalogVerifier {
             return;
         }
         store.checkPresent();
-        String lacks = inherited.storage().location() + "/" + StoreHistory.NAME + " is missing or damaged";
+        String lacks = Storages.where(inherited.storage().location(), StoreHistory.NAME) + " is missing or damaged";
         String advice = "copy the object '" + StoreHistory.NAME + "' of the retired store there";
         if (repair) {
             History.beginWith(volume, inherited.storage(), latest);

@@ -35,6 +35,7 @@ import org.scoutfs.archive.store.GivenUpObjectException;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.RewrittenObjectException;
 import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.VerifyRound.Counts;
 import org.scoutfs.archive.verify.ObjectSearch.Lost;
@@ -193,8 +194,9 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             report(
                     new Lost<>(
                             need,
-                            new DamagedObjectException("no list in " + store.location() + "/" + Inheritance.FOLDER
-                                    + " says where its inherited copy is")),
+                            new DamagedObjectException(
+                                    "no list in " + Storages.where(store.location(), Inheritance.FOLDER)
+                                            + " says where its inherited copy is")),
                     options.repair()
                             ? ", and no readable object has its contents"
                             : "; 'scoutfs archive verify --all --repair' searches for it");

@@ -25,6 +25,7 @@ import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.error.Counted;
 
@@ -210,7 +211,7 @@ final class ListRebuilder {
                         Objects.requireNonNull(CopyLocation.Part.parse(words[1])));
             }
             if (store.moved().amend(pack, locations)) {
-                log.plain("rebuilt " + store.location() + "/" + MovedObjects.PREFIX + pack + ": found "
+                log.plain("rebuilt " + Storages.where(store.location(), MovedObjects.PREFIX + pack) + ": found "
                         + Counted.of(locations.size(), "copy", "copies") + " in other packs");
             }
         }

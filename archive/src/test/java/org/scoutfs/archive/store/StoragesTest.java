@@ -28,6 +28,7 @@ class StoragesTest {
     void tellsRemotePlacesAndTheirOptions(String place, boolean remote, String withoutOptions) {
         assertThat(Storages.isRemote(place)).isEqualTo(remote);
         assertThat(Storages.withoutOptions(place)).isEqualTo(withoutOptions);
+        assertThat(Storages.where(place, "packs/1")).isEqualTo(withoutOptions + "/packs/1");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Limits;
 
@@ -58,8 +59,8 @@ public record TapeSettings(
             return decode(storage.get(NAME));
         } catch (NoSuchFileException | IllegalArgumentException e) {
             throw new IOException(
-                    storage.location() + "/" + NAME + " is missing or damaged: run 'scoutfs tape attach' on the host"
-                            + " that has the drives",
+                    Storages.where(storage.location(), NAME)
+                            + " is missing or damaged: run 'scoutfs tape attach' on the host" + " that has the drives",
                     e);
         }
     }

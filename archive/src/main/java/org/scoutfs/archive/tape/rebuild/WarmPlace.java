@@ -16,6 +16,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
@@ -76,7 +77,8 @@ public final class WarmPlace {
         }
         String id = new String(storage.get(BEGUN), US_ASCII).strip();
         if (!isId(id)) {
-            throw new PlaceInUseException(storage.location() + "/" + BEGUN + " is damaged: take an empty place");
+            throw new PlaceInUseException(
+                    Storages.where(storage.location(), BEGUN) + " is damaged: take an empty place");
         }
         long number = HexFormat.fromHexDigitsToLong(id);
         return new WarmPlace(storage, number, new TapeData(storage, number));

@@ -18,10 +18,14 @@ import org.scoutfs.format.Marks;
 
 /**
  * Keeps track of damaged copies in two ways. The store has {@link DamageNotes}, which {@code status} shows. The file
- * has a mark, so that callers who cannot ask the store also stop counting the copy.
+ * has a mark, so that callers who cannot ask the store also stop counting the copy. When the file no longer uses the
+ * copy, its note stays for the earlier states until a verification has checked them.
  */
 public final class DamagedCopies {
     private static final String MARK = Marks.PLAIN + "damaged.";
+
+    /** The place in a note that names no location. */
+    public static final String NO_PLACE = "other";
 
     private DamagedCopies() {}
 
@@ -69,6 +73,38 @@ public final class DamagedCopies {
         }
     }
 
+    /** Writes a note about another copy than a file's present one, unless that one has a note. */
+    public static void noteOther(Volume volume, ArchiveStore store, DamageNotes.Note note) {
+        try {
+            DamageNotes.Note old = store.damage().get(note.ino());
+            if (old == null || !stillApplies(volume, store, old)) {
+                store.damage().add(note);
+            }
+        } catch (IOException e) {
+            // The caller reports the damage anyway.
+        }
+    }
+
+    /** Returns the note of an inode unless it is about the file's present copy; otherwise null. */
+    public static DamageNotes.@Nullable Note otherNote(Volume volume, ArchiveStore store, long ino) throws IOException {
+        DamageNotes.Note note = DamageNotes.isOfFile(ino) ? store.damage().get(ino) : null;
+        return note == null || stillApplies(volume, store, note) ? null : note;
+    }
+
+    /**
+     * Removes the mark after a file's copy was found sound or was replaced, but keeps the note for the earlier states.
+     *
+     * @return whether there is a note
+     */
+    public static boolean keepForStates(Volume volume, ArchiveStore store, long ino) throws IOException {
+        DamageNotes.Note note = store.damage().get(ino);
+        if (note != null && stillApplies(volume, store, note)) {
+            store.damage().replace(new DamageNotes.Note(ino, NO_PLACE, note.text()));
+        }
+        mark(volume, store, ino, null);
+        return note != null;
+    }
+
     /** Removes the note and the mark, after the copy was found sound or was replaced. */
     public static void clear(Volume volume, ArchiveStore store, long ino) throws IOException {
         mark(volume, store, ino, null);
@@ -92,18 +128,19 @@ public final class DamagedCopies {
     }
 
     /**
-     * Removes the notes of files that are gone or have another copy now, and sets any missing marks on the other files.
+     * Sets any missing marks. In a store with drives, it also removes the notes of files that are gone or have another
+     * copy now, because the state of the cartridge shows that damage.
      */
     public static void removeObsolete(Volume volume, ArchiveStore store) throws FsException, IOException {
         for (long ino : store.damage().inos()) {
-            DamageNotes.Note note = DamageNotes.isOfFile(ino) ? store.damage().get(ino) : null;
-            if (note != null && !stillApplies(volume, store, note)) {
+            DamageNotes.Note note = otherNote(volume, store, ino);
+            if (note != null && store.layout().needsDrives() && !note.place().equals(NO_PLACE)) {
                 clear(volume, store, ino);
             }
         }
     }
 
-    /** Returns whether a note still applies, and if so makes sure that the file has its mark. */
+    /** Returns whether a note is about the file's present copy, and if so makes sure that the file has its mark. */
     private static boolean stillApplies(Volume volume, ArchiveStore store, DamageNotes.Note note) {
         try (VolumeFile file = volume.open(note.ino(), Volume.Access.READ)) {
             ArchiveRecord record = ArchiveRecord.of(note.ino(), file, store);

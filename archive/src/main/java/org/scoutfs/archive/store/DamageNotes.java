@@ -31,9 +31,6 @@ public final class DamageNotes {
     /** The number used for the note that no list has some inherited copies. */
     public static final long LOST_LISTS = Long.MAX_VALUE - 1;
 
-    /** The number used for the note about damaged copies that are not noted under their files' numbers. */
-    public static final long OTHER_COPIES = Long.MAX_VALUE - 2;
-
     /** The most notes that one process writes. A lost disk would otherwise cause millions. */
     public static final int MAX_NOTES = 1000;
 
@@ -65,16 +62,21 @@ public final class DamageNotes {
             return;
         }
         try {
-            storage.put(name(note.ino), NameText.encode(note.place + "\n" + note.text.replace('\n', ' ') + "\n"));
+            replace(note);
             written.add(note.ino);
-            last = note;
         } catch (IOException e) {
             // The caller reports the damage anyway.
         }
     }
 
+    /** Writes a note in place of an existing one. The limit on their number does not apply. */
+    public void replace(Note note) throws IOException {
+        storage.put(name(note.ino), NameText.encode(note.place + "\n" + note.text.replace('\n', ' ') + "\n"));
+        last = note;
+    }
+
     public static boolean isOfFile(long number) {
-        return number != CATALOG && number != DISAGREEMENT && number < OTHER_COPIES;
+        return number != CATALOG && number != DISAGREEMENT && number < LOST_LISTS;
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
@@ -66,7 +67,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private final AgentLog log;
     private final Verifier.Options options;
     private final TableRenewal tables;
-    private final OtherDamage damage;
+    private final NoteKeeper notes;
     private final Catalog catalog;
 
     /** The store's own catalog, and those that it has inherited. */
@@ -94,11 +95,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     private boolean lacksStates;
 
     EarlierVerifier(
-            ArchiveContext context,
-            ArchiveStore store,
-            Verifier.Options options,
-            TableRenewal tables,
-            OtherDamage damage)
+            ArchiveContext context, ArchiveStore store, Verifier.Options options, TableRenewal tables, NoteKeeper notes)
             throws FsException {
         this.statuses = new FileStatuses(context);
         this.volume = context.volume();
@@ -108,7 +105,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         this.log = context.log();
         this.options = options;
         this.tables = tables;
-        this.damage = damage;
+        this.notes = notes;
         this.catalog = new Catalog(store.storage(), clock);
         this.search = new ObjectSearch(store);
         this.moves = new ListRebuilder(store, log);
@@ -124,7 +121,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         }
         log.progress("listing the copies of earlier states");
         ArchiveSettings settings = ArchiveSettings.read(volume);
-        list(into, need -> {
+        list(into, _ -> true, need -> {
             if (options.repair()) {
                 moves.add(need.record());
             } else {
@@ -132,13 +129,14 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             }
         });
         if (moves.rebuild()) {
-            list(into, need -> countUnresolved(need, settings));
+            list(into, _ -> true, need -> countUnresolved(need, settings));
         }
         store.damage()
                 .set(DamageNotes.LOST_LISTS, unlisted.isEmpty() ? "" : "no list says where some inherited copies are");
     }
 
-    private void list(Inventory into, NeedReader.Visitor unresolved) throws FsException, IOException {
+    private void list(Inventory into, LongPredicate inos, NeedReader.Visitor unresolved)
+            throws FsException, IOException {
         Resolver resolver = new Resolver(store);
         catalogs.clear();
         catalogs.add(catalog);
@@ -147,7 +145,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         NeedReader reader = new NeedReader(resolver, clock, need -> {
             if (!need.resolved()) {
                 unresolved.need(need);
-            } else if (batch.add(need) && batch.size() >= BATCH) {
+            } else if (inos.test(need.ino()) && batch.add(need) && batch.size() >= BATCH) {
                 addUnlessOfFiles(batch, into);
             }
         });
@@ -244,6 +242,29 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             verify(all);
         }
         finish();
+    }
+
+    /**
+     * Verifies the copies of some inodes.
+     *
+     * @return the locations of those that were not read, since they are cold
+     */
+    Set<String> verifyOf(Set<Long> inos) throws FsException, IOException, InterruptedException {
+        Set<String> unread = new HashSet<>();
+        if (store.layout().needsDrives()) {
+            return unread;
+        }
+        log.progress("listing the earlier copies of files that had damage");
+        try (Inventory some = new Inventory(EarlierBatches.ORDER)) {
+            list(some, inos::contains, _ -> {});
+            EarlierBatches copies = new EarlierBatches(some, new SeqEntry(0, 0));
+            for (List<Need> step = copies.next(); !step.isEmpty(); step = copies.next()) {
+                unread(step).forEach(copy -> unread.add(copy.location().toString()));
+                verify(step);
+            }
+        }
+        finish();
+        return unread;
     }
 
     private void verify(Inventory inventory) throws IOException {
@@ -389,7 +410,8 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         log.problem(text);
         // A copy that no list has is covered by the note about lists.
         if (damaged.copy().resolved()) {
-            damage.note(text);
+            notes.add(new DamageNotes.Note(
+                    damaged.copy().ino(), damaged.copy().location().toString(), text));
         }
     }
 

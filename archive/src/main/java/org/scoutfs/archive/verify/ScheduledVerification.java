@@ -148,10 +148,10 @@ public final class ScheduledVerification {
         if (!complete) {
             searchEarlierIfDue();
         }
+        verifier.checkOtherNotes();
         state = state.activeAt(clock.wallTime().seconds());
         save();
         verifier.verifyCatalog(complete || verifier.earlier().lacksStates());
-        verifier.removeObsoleteNotes();
         return verifier.damaged() == 0;
     }
 
@@ -276,10 +276,6 @@ public final class ScheduledVerification {
         addFoundSince(before);
         if (!entries.isEmpty() || !readEarlier(budget)) {
             return false;
-        }
-        if (reading().counts().cold() == 0) {
-            // A comparison of checksums does not find all that a read has found.
-            verifier.removeOtherDamageBefore(reading().beganSeconds());
         }
         state = state.with(Part.READ, reading())
                 .with(Part.READING, null)

@@ -76,7 +76,7 @@ public final class Verifier {
     private final SoundCopies sound;
     private final ObjectSearch search;
     private final TableRenewal tables;
-    private final OtherDamage otherDamage;
+    private final NoteKeeper notes;
     private final EarlierVerifier earlier;
     private final ListRebuilder moves;
     private final PresentCopies present;
@@ -104,10 +104,7 @@ public final class Verifier {
     private PresentCopies.@Nullable Read readEarly;
 
     private boolean waiting;
-
-    /** The Unix time at which {@link #verifyAll} began; null if it was not called, or has been finished. */
-    private @Nullable Long allBeganSeconds;
-
+    private boolean verifiesEarlier;
     private long unarchived;
     private long excluded;
     private long repaired;
@@ -142,8 +139,8 @@ public final class Verifier {
         this.sound = new SoundCopies(volume, store, clock, log);
         this.search = new ObjectSearch(store);
         this.tables = new TableRenewal(store, log, options.repair, Ownership.isOwner(volume, store));
-        this.otherDamage = new OtherDamage(store.damage(), clock, Ownership.isOwner(volume, store));
-        this.earlier = new EarlierVerifier(context, store, options, tables, otherDamage);
+        this.notes = new NoteKeeper(volume, store);
+        this.earlier = new EarlierVerifier(context, store, options, tables, notes);
         this.moves = new ListRebuilder(store, log);
         this.noted = Ownership.isOwner(volume, store) ? store.damage().inos() : Set.of();
         this.present = new PresentCopies(store, sound, tables, noted, this.options.restoreCold);
@@ -158,7 +155,6 @@ public final class Verifier {
      * the copies that only earlier states need.
      */
     public void verifyAll() throws FsException, IOException, InterruptedException {
-        long beganSeconds = clock.wallTime().seconds();
         verifyCatalog(true);
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
         for (List<Long> inos = index.nextInos(); !inos.isEmpty(); inos = index.nextInos()) {
@@ -167,24 +163,30 @@ public final class Verifier {
             }
         }
         verifyAdded();
-        removeObsoleteNotes();
-        allBeganSeconds = beganSeconds;
+        verifiesEarlier = true;
     }
 
     EarlierVerifier earlier() {
         return earlier;
     }
 
-    void removeObsoleteNotes() throws FsException {
-        if (!noted.isEmpty()) {
-            tryToWrite(() -> DamagedCopies.removeObsolete(volume, store));
-        }
+    /** Checks what all notes report that are not about present copies, and removes those that no longer hold. */
+    void checkOtherNotes() throws FsException, IOException, InterruptedException {
+        checkNotes(notes.toCheck(noted), false);
     }
 
-    /** Call this when all copies have been read since a Unix time. */
-    void removeOtherDamageBefore(long seconds) throws FsException {
-        if (!earlier.lacksStates()) {
-            tryToWrite(() -> otherDamage.removeIfBefore(seconds));
+    /** @param earlierAreRead whether the copies of earlier states have just been read */
+    private void checkNotes(Map<Long, DamageNotes.Note> checked, boolean earlierAreRead)
+            throws FsException, IOException, InterruptedException {
+        if (checked.isEmpty()) {
+            return;
+        }
+        CurrentCopy.of(facts(List.copyOf(checked.keySet())), store).values().forEach(this::compareWithFirstCopy);
+        Set<String> unread = earlierAreRead ? Set.of() : earlier.verifyOf(checked.keySet());
+        for (DamageNotes.Note note : checked.values()) {
+            if (!earlier.lacksStates() && !unread.contains(note.place())) {
+                tryToWrite(() -> notes.remove(note));
+            }
         }
     }
 
@@ -306,7 +308,7 @@ public final class Verifier {
                             + ", has " + first.sha256()
                             + "; get the file from that store with 'scoutfs archive restore --path', and replace it";
                     log.problem(text);
-                    otherDamage.note(text);
+                    notes.add(new DamageNotes.Note(copy.ino(), DamagedCopies.NO_PLACE, text));
                 });
     }
 
@@ -399,7 +401,7 @@ public final class Verifier {
                 }
                 sound.countRead(copy.place(), contents.bytes().length, contents.bytes().length);
                 sound.compareGivenSum(copy.file().attribute(FileFacts.GIVEN_SUM), complete);
-                removeNote(copy.ino());
+                markSound(copy.ino());
                 done.add(copy.ino());
             }
         }
@@ -462,13 +464,13 @@ public final class Verifier {
         verifyAfterPackSearch();
         waiting = false;
         writeTimes();
-        if (allBeganSeconds != null) {
-            long beganSeconds = allBeganSeconds;
-            allBeganSeconds = null;
+        if (verifiesEarlier) {
+            verifiesEarlier = false;
             // This comes last, because after a repair only the earlier states refer to a file's old location.
             earlier.verifyAll();
-            // A finding of the first second is from the command before this one.
-            removeOtherDamageBefore(beganSeconds + 1);
+            checkNotes(notes.toCheck(noted), true);
+        } else {
+            checkNotes(notes.toCheck(Set.of()), false);
         }
     }
 
@@ -594,19 +596,19 @@ public final class Verifier {
                     DamagedCopies.note(volume, store, record, e);
                 }
                 repair(ino, file, state, text, e);
-                DamagedCopies.clear(volume, store, ino);
+                notes.presentCopyIsSound(ino);
                 return;
             }
-            removeNote(ino);
+            markSound(ino);
         } catch (ColdObjectException e) {
             waiting = true;
             throw e;
         }
     }
 
-    private void removeNote(long ino) throws FsException {
+    private void markSound(long ino) throws FsException {
         if (noted.contains(ino)) {
-            tryToWrite(() -> DamagedCopies.clear(volume, store, ino));
+            tryToWrite(() -> notes.presentCopyIsSound(ino));
         }
     }
 

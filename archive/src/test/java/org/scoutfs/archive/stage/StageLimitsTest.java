@@ -160,6 +160,8 @@ class StageLimitsTest {
         assertThat(ArchiveProgress.of(second, f.clock).troubles()).isEmpty();
         f.volume.unlink(ino);
         DamagedCopies.removeObsolete(f.volume, store);
-        assertThat(ArchiveProgress.of(store, f.clock).troubles()).isEmpty();
+        assertThat(ArchiveProgress.of(store, f.clock).troubles())
+                .as("earlier states may need the copy")
+                .containsOnlyKeys(ArchiveTrouble.DAMAGED);
     }
 }

@@ -24,6 +24,7 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.Need;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.retire.LostVersions;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
@@ -186,24 +187,26 @@ class EarlierCopiesTest {
         });
     }
 
+    private Verifier verifyFile(long ino, boolean repair) throws Exception {
+        Verifier verifier = f.verifier(f.packed, repair);
+        verifier.add(ino);
+        verifier.finish();
+        return verifier;
+    }
+
     @Test
-    void theDamageIsNotedUntilAllCopiesWereFoundSound() throws Exception {
+    void theDamageIsNotedUntilItIsRepaired() throws Exception {
         f.cluster.run(() -> {
             long ino = saved(LARGE).getFirst();
             damage(f.packed, f.record(ino, f.packed).location(), "flipped");
-            f.remove(ino);
+            f.write(ino, 0, new byte[1]);
+            save();
 
             assertThat(verifyAll(f.packed, false).damaged()).isOne();
-            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.OTHER_COPIES);
-            assertThat(Objects.requireNonNull(f.packed.damage().get(DamageNotes.OTHER_COPIES))
-                            .text())
-                    .contains(", as the state of ");
+            assertThat(f.packed.damage().inos()).containsExactly(ino);
 
-            Verifier ofOneFile = f.verifier(f.packed, true);
-            ofOneFile.add(saved(SMALL).getFirst());
-            ofOneFile.finish();
-            ofOneFile.removeObsoleteNotes();
-            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.OTHER_COPIES);
+            assertThat(verifyFile(ino, false).summary()).contains("missing 0").endsWith("sound 0, damaged 1");
+            assertThat(f.packed.damage().inos()).containsExactly(ino);
 
             assertThat(verifyAll(f.packed, true).damaged()).isZero();
             assertThat(f.packed.damage().inos()).isEmpty();
@@ -211,25 +214,52 @@ class EarlierCopiesTest {
     }
 
     @Test
-    void onlyARoundThatBeganAfterTheFindingRemovesTheNote() throws Exception {
+    void theNoteOfARemovedFileStaysUntilItsStatesArePruned() throws Exception {
         f.cluster.run(() -> {
-            List<Long> inos = saved(SMALL, SMALL, SMALL, SMALL);
-            CopyLocation first = f.record(inos.getFirst(), f.packed).location();
-            byte[] sound = Files.readAllBytes(TestStores.path(f.packed, first));
-            for (long ino : inos) {
-                f.remove(ino);
-            }
-            f.volume.sync();
-            assertThat(run(2 * SMALL + 1000, false)).endsWith("sound 2, damaged 0; the next run goes on");
-            damage(f.packed, first, "flipped");
-            assertThat(verifyAll(f.packed, false).damaged()).isOne();
+            long ino = saved(SMALL, SMALL, SMALL, LARGE).getLast();
+            damage(f.packed, f.record(ino, f.packed).location(), "flipped");
+            assertThat(verifyFile(ino, false).damaged()).isOne();
+            f.remove(ino);
+            f.publish(f.packed);
 
-            assertThat(run(1L << 40, false)).endsWith("sound 2, damaged 0; the round is complete");
-            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.OTHER_COPIES);
+            DamagedCopies.removeObsolete(f.volume, f.packed);
+            assertThat(run(1, false)).startsWith("false").endsWith("damaged 1; the next run goes on");
+            assertThat(f.packed.damage().inos()).containsExactly(ino);
 
-            Files.write(TestStores.path(f.packed, first), sound);
-            f.node.clock.sleep(TimeUnit.SECONDS.toNanos(1));
-            assertThat(run(1L << 40, false)).endsWith("sound 4, damaged 0; the round is complete");
+            f.prune();
+            assertThat(run(1, false)).startsWith("true");
+            assertThat(f.packed.damage().inos()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL, LARGE})
+    void theRepairOfOneFileIncludesTheCopyThatItsStatesNeed(int size) throws Exception {
+        f.cluster.run(() -> {
+            long ino = saved(size).getFirst();
+            damage(f.packed, f.record(ino, f.packed).location(), "flipped");
+
+            assertThat(verifyFile(ino, true).summary()).contains("made anew 1").endsWith("replaced 1");
+
+            assertThat(f.packed.damage().inos()).isEmpty();
+            assertThat(verifyAll(f.packed, false).damaged()).isZero();
+        });
+    }
+
+    @Test
+    void aChecksumOfAColdCopyDoesNotEndItsNote() throws Exception {
+        f.cluster.run(() -> {
+            long ino = saved(LARGE).getFirst();
+            f.packed
+                    .damage()
+                    .add(new DamageNotes.Note(
+                            ino, f.record(ino, f.packed).location().toString(), "bad"));
+            f.remove(ino);
+            f.storage.cold = name -> !f.storage.ordered.contains(name);
+
+            assertThat(run(1L << 40, false)).startsWith("true");
+            assertThat(f.packed.damage().inos()).containsExactly(ino);
+            assertThat(run(1L << 40, true)).startsWith("true");
             assertThat(f.packed.damage().inos()).isEmpty();
         });
     }
@@ -297,7 +327,9 @@ class EarlierCopiesTest {
                             .counts()
                             .copies())
                     .isEqualTo(5);
-            assertThat(run(budget, false)).as("the next round").endsWith("sound 1, damaged 0; the next run goes on");
+            assertThat(run(budget, false))
+                    .as("the next round, and the copy that has a note")
+                    .endsWith("sound 1, damaged 1; the next run goes on");
         });
     }
 

@@ -22,7 +22,6 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.GivenSum;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -213,7 +212,11 @@ class SumsTest {
             verifier.finish();
             assertThat(verifier.damaged()).isOne();
             assertThat(verifier.summary()).contains("different from their first copy 1");
-            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.OTHER_COPIES);
+            assertThat(f.packed.damage().inos()).containsExactly(ino);
+
+            f.set(ino, f.plain.recordName(), null);
+            f.verifier(f.packed, false).checkOtherNotes();
+            assertThat(f.packed.damage().inos()).isEmpty();
         });
     }
 }

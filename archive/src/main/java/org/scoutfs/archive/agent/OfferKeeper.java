@@ -46,6 +46,9 @@ final class OfferKeeper {
      */
     private static final long STUCK_INDEX_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    /** An agent counts as new for this long. The role of a dead one passes on within ten seconds. */
+    private static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(15);
+
     private final ArchiveContext context;
     private final HostClock clock;
     private final Pressure pressure;
@@ -55,6 +58,7 @@ final class OfferKeeper {
     private final boolean mayLead;
     private final BooleanSupplier leads;
     private final AgentOptions options;
+    private final long startNanos;
 
     /** Whether this agent was the one that releases when {@link #updateOffer} last ran. */
     private volatile boolean led;
@@ -120,6 +124,7 @@ final class OfferKeeper {
         this.leads = leads;
         this.options = options;
         this.mayLead = mayLead;
+        this.startNanos = clock.nanoTime();
         this.progressNanos = clock.nanoTime();
         this.workNanos = clock.nanoTime();
     }
@@ -149,10 +154,7 @@ final class OfferKeeper {
         if (leader && !hasWatermarks) {
             next = null;
         } else if (begins || present == null && (leader || mayLead && hasWatermarks && !hadWatermarks)) {
-            // A higher progress makes mounts that gave up waiting for the former agent wait again.
-            next = present == null
-                    ? new SpaceOffer(timeoutSeconds, context.nowSeconds(), 0, false, "")
-                    : new SpaceOffer(timeoutSeconds, present.serial() + 1, present.progress() + 1, false, "");
+            next = first(present, timeoutSeconds);
         } else {
             next = present == null || tasks.isEmpty() ? present : next(present, leader);
         }
@@ -165,6 +167,18 @@ final class OfferKeeper {
             marks.removeStale();
         }
         return next != null;
+    }
+
+    /** Returns the offer with which this agent begins. */
+    private SpaceOffer first(@Nullable SpaceOffer present, long timeoutSeconds) {
+        if (present == null) {
+            return new SpaceOffer(timeoutSeconds, context.nowSeconds(), 0, false, "");
+        }
+        // A new agent or a new timeout gives writers the whole time again. A change of roles is no progress: while a
+        // store hangs, the role passes from host to host, and each would add to their wait.
+        return clock.nanoTime() - startNanos < NEW_NANOS || present.timeoutSeconds() != timeoutSeconds
+                ? new SpaceOffer(timeoutSeconds, present.serial() + 1, present.progress() + 1, false, "")
+                : new SpaceOffer(timeoutSeconds, present.serial() + 1, present.progress(), false, present.obstacle());
     }
 
     private SpaceOffer next(SpaceOffer present, boolean leader) throws FsException {

@@ -5,12 +5,16 @@ import static org.scoutfs.archive.pool.StoresFixture.A;
 import static org.scoutfs.archive.pool.StoresFixture.B;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.space.SpaceMarks;
@@ -18,7 +22,10 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.SpaceOffer;
 
-/** The test holds the lock of the first store, as an agent does that has died before it could offer room. */
+/**
+ * The offer with which an agent begins. Some tests hold the lock of the first store, as an agent does that has died
+ * before it could offer room.
+ */
 @Tag("slow")
 class FirstOfferTest {
     private StoresFixture f;
@@ -55,6 +62,26 @@ class FirstOfferTest {
 
                 assertThat(offerAfter(20)).as("%s", f.v.lines).isNotNull();
             }
+        });
+    }
+
+    /** While a store hangs, each agent in turn takes over and finds that out. */
+    @ParameterizedTest
+    @CsvSource({"1, 8, ''", "40, 7, the store hangs"})
+    void onlyANewAgentGivesWritersMoreTimeWhenItTakesOver(long ageSeconds, long progress, String obstacle)
+            throws Exception {
+        f.run(() -> {
+            f.add(A);
+            AgentOptions options = new AgentOptions(
+                    "/volume", Map.of(Setting.HIGH_WATER, 85L), false, false, false, 1, 1, 5000, 250, 60_000, true);
+            OfferKeeper keeper =
+                    new OfferKeeper(f.context(), marks(), List.of(), () -> false, true, () -> true, options);
+            f.v.pause(ageSeconds);
+
+            assertThat(keeper.updateOffer(new SpaceOffer(60, 3, 7, true, "the store hangs")))
+                    .isTrue();
+
+            assertThat(marks().read().offer()).isEqualTo(new SpaceOffer(60, 4, progress, false, obstacle));
         });
     }
 

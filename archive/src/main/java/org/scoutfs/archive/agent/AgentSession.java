@@ -153,7 +153,7 @@ final class AgentSession implements AutoCloseable {
 
     private void add(Staging staging, ArchiveStore store, boolean archives) {
         if (!archives) {
-            reports.put(store, new StoreReport(volume.ident(), store, null, () -> "", options, clock, log));
+            reports.put(store, new StoreReport(volume, store, null, () -> "", options, clock, log));
             return;
         }
         StoreTasks own = new StoreTasks(staging, store, roster, devices, options, threads);
@@ -165,7 +165,7 @@ final class AgentSession implements AutoCloseable {
         StoreReport.Lines more = () -> own.catalog().status()
                 + devices.status(store)
                 + (stores.isRetiring(store) ? AgentStatuses.RETIRING + " true\n" : "");
-        reports.put(store, new StoreReport(volume.ident(), store, own.work(), more, options, clock, log));
+        reports.put(store, new StoreReport(volume, store, own.work(), more, options, clock, log));
     }
 
     /** Whether this agent is the one that releases files and serves the requests of users. */

@@ -15,7 +15,7 @@ import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.RewriteLimit;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
@@ -30,6 +30,7 @@ final class StoreReport {
      */
     private static final long UNCHANGED_NANOS = TimeUnit.MINUTES.toNanos(4);
 
+    private final Volume volume;
     private final String agent;
     private final ArchiveStore store;
     private final @Nullable StoreWork work;
@@ -66,14 +67,15 @@ final class StoreReport {
      * @param more supplies the status lines about the store's catalog and tape drives
      */
     StoreReport(
-            String agent,
+            Volume volume,
             ArchiveStore store,
             @Nullable StoreWork work,
             Lines more,
             AgentOptions options,
             HostClock clock,
             AgentLog log) {
-        this.agent = agent;
+        this.volume = volume;
+        this.agent = volume.ident();
         this.store = store;
         this.work = work;
         this.more = more;
@@ -162,8 +164,8 @@ final class StoreReport {
                 %s %s
                 """,
                 clock.wallTime().seconds(),
-                HostName.now(),
-                ProcessHandle.current().pid(),
+                volume.hostName(),
+                volume.pid(),
                 options.path(),
                 archives,
                 options.once(),

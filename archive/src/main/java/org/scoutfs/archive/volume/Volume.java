@@ -80,6 +80,11 @@ public interface Volume extends AutoCloseable {
         return HostName.now();
     }
 
+    /** Returns the number of this process on that host. */
+    default long pid() {
+        return ProcessHandle.current().pid();
+    }
+
     /** Returns the identity of this process if it can end while the mount goes on; otherwise null. */
     default @Nullable ProcessIdentity process() {
         return null;

@@ -102,7 +102,7 @@ public final class AgentMinute {
                 StoreWork work =
                         new StoreWork(staging.context(), store, roster, history, archiver, StateListener.NONE);
                 CatalogWork catalog = new CatalogWork(staging.context(), work, StateListener.NONE)) {
-            StoreReport report = new StoreReport(volume.ident(), store, work, catalog::status, options, clock, log);
+            StoreReport report = new StoreReport(volume, store, work, catalog::status, options, clock, log);
             ProgramRecalls stager = new ProgramRecalls(TestContexts.queue(staging, threads), true);
             roster.add(work);
             for (int ms = 0; ms < MINUTE_MS; ms += POLL_MS) {

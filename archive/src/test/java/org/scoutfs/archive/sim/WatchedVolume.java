@@ -75,6 +75,10 @@ final class WatchedVolume {
                     if (name.equals("hostName")) {
                         return process.machine.toString();
                     }
+                    if (name.equals("pid")) {
+                        // It gets into the stores, so the real one would make a seed differ between two JVMs.
+                        return 1L;
+                    }
                     process.beforeCall();
                     if (name.equals("tie")) {
                         process.ties.add((String) arguments[0]);

@@ -236,7 +236,7 @@ public final class VerifyCommand extends FilesCommand {
             }
         }
         if (damaged && !repair) {
-            log.problem("to replace damaged copies from the volume or another store, repeat this with --all --repair");
+            log.problem("to replace damaged copies from the volume or another store, repeat this with --repair");
         }
         return sound;
     }

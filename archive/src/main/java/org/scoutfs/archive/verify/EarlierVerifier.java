@@ -249,14 +249,14 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
      *
      * @return the locations of those that were not read, since they are cold
      */
-    Set<String> verifyOf(Set<Long> inos) throws FsException, IOException, InterruptedException {
+    Set<String> verifyOf(LongPredicate inos) throws FsException, IOException, InterruptedException {
         Set<String> unread = new HashSet<>();
         if (store.layout().needsDrives()) {
             return unread;
         }
         log.progress("listing the earlier copies of files that had damage");
         try (Inventory some = new Inventory(EarlierBatches.ORDER)) {
-            list(some, inos::contains, _ -> {});
+            list(some, inos, _ -> {});
             EarlierBatches copies = new EarlierBatches(some, new SeqEntry(0, 0));
             for (List<Need> step = copies.next(); !step.isEmpty(); step = copies.next()) {
                 unread(step).forEach(copy -> unread.add(copy.location().toString()));

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -18,6 +19,9 @@ import org.scoutfs.archive.volume.Volume;
  * checked the other copies of that inode. Not thread-safe.
  */
 final class NoteKeeper {
+    /** A long repair has to leave room for the notes of the files that it cannot repair. */
+    private static final int MAX_KEPT = DamageNotes.MAX_NOTES / 2;
+
     private final Volume volume;
     private final ArchiveStore store;
     private final boolean mayWrite;
@@ -25,8 +29,11 @@ final class NoteKeeper {
     /** The inodes for which this verification has found other damage than that of a present copy. */
     private final Set<Long> found = new HashSet<>();
 
-    /** The inodes with a note whose present copy this verification has found sound, or has replaced. */
-    private final Set<Long> sound = new TreeSet<>();
+    /** The inodes that had damage, and whose present copy this verification has found sound or has replaced. */
+    private InodeSet sound = new InodeSet();
+
+    /** Those of them whose note was kept. */
+    private final Set<Long> kept = new TreeSet<>();
 
     NoteKeeper(Volume volume, ArchiveStore store) {
         this.volume = volume;
@@ -43,9 +50,22 @@ final class NoteKeeper {
 
     /** Call this when the present copy of a file that may have a note was found sound, or was replaced. */
     void presentCopyIsSound(long ino) throws IOException {
-        if (mayWrite && DamagedCopies.keepForStates(volume, store, ino)) {
-            sound.add(ino);
+        if (!mayWrite) {
+            return;
         }
+        boolean _ = sound.add(ino);
+        if (kept.size() >= MAX_KEPT) {
+            DamagedCopies.clear(volume, store, ino);
+        } else if (DamagedCopies.keepForStates(volume, store, ino)) {
+            kept.add(ino);
+        }
+    }
+
+    /** Returns the inodes that {@link #presentCopyIsSound} was called for since the last call. */
+    InodeSet takeSound() {
+        InodeSet taken = sound;
+        sound = new InodeSet();
+        return taken;
     }
 
     /**
@@ -53,9 +73,9 @@ final class NoteKeeper {
      * verified since the last call, and those of the given inodes.
      */
     Map<Long, DamageNotes.Note> toCheck(Set<Long> more) throws IOException {
-        Set<Long> inos = new TreeSet<>(sound);
+        Set<Long> inos = new TreeSet<>(kept);
         inos.addAll(more);
-        sound.clear();
+        kept.clear();
         Map<Long, DamageNotes.Note> notes = new TreeMap<>();
         for (long ino : inos) {
             DamageNotes.Note note = found.contains(ino) ? null : DamagedCopies.otherNote(volume, store, ino);

@@ -178,11 +178,15 @@ public final class Verifier {
     /** @param earlierAreRead whether the copies of earlier states have just been read */
     private void checkNotes(Map<Long, DamageNotes.Note> checked, boolean earlierAreRead)
             throws FsException, IOException, InterruptedException {
-        if (checked.isEmpty()) {
+        InodeSet inos = notes.takeSound();
+        for (long ino : checked.keySet()) {
+            boolean _ = inos.add(ino);
+        }
+        if (inos.next(0) == 0) {
             return;
         }
         CurrentCopy.of(facts(List.copyOf(checked.keySet())), store).values().forEach(this::compareWithFirstCopy);
-        Set<String> unread = earlierAreRead ? Set.of() : earlier.verifyOf(checked.keySet());
+        Set<String> unread = earlierAreRead ? Set.of() : earlier.verifyOf(inos::contains);
         for (DamageNotes.Note note : checked.values()) {
             if (!earlier.lacksStates() && !unread.contains(note.place())) {
                 tryToWrite(() -> notes.remove(note));
@@ -221,6 +225,11 @@ public final class Verifier {
      * {@link #finish} reads it. {@link #finish} also repairs a copy whose pack is gone.
      */
     public void verify(long ino) throws FsException, IOException, InterruptedException {
+        verifyAlone(ino);
+        checkNotes(notes.toCheck(Set.of()), false);
+    }
+
+    private void verifyAlone(long ino) throws FsException, IOException, InterruptedException {
         run.run(ino, null);
         if (run.isFull()) {
             writeTimes();
@@ -376,7 +385,7 @@ public final class Verifier {
                 Optional<PresentCopies.Read> read = ahead.take(i);
                 readEarly = read == null ? null : read.orElse(null);
                 if (!reported.contains(inos.get(i))) {
-                    verify(inos.get(i));
+                    verifyAlone(inos.get(i));
                 }
             }
         } finally {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -243,6 +244,33 @@ class EarlierCopiesTest {
 
             assertThat(f.packed.damage().inos()).isEmpty();
             assertThat(verifyAll(f.packed, false).damaged()).isZero();
+        });
+    }
+
+    @Test
+    void aRepairOfManyFilesChecksTheirStatesOnceAndStillNotesWhatIsLost() throws Exception {
+        f.cluster.run(() -> {
+            int count = DamageNotes.MAX_NOTES + 1;
+            List<Long> inos =
+                    saved(IntStream.generate(() -> 10).limit(count + 1).toArray());
+            long lost = inos.getLast();
+            damage(f.plain, f.record(lost, f.plain).location(), "missing");
+            damage(f.packed, f.record(lost, f.packed).location(), "flipped");
+            f.release(lost);
+            Verifier verifier = f.verifier(f.packed, true);
+            for (long ino : inos.subList(0, count)) {
+                damage(f.packed, f.record(ino, f.packed).location(), "flipped");
+            }
+            for (long ino : inos) {
+                verifier.add(ino);
+            }
+            verifier.verifyAdded();
+            assertThat(verifier.summary()).doesNotContain(EARLIER);
+
+            verifier.finish();
+
+            assertThat(verifier.summary()).endsWith("replaced " + count);
+            assertThat(f.packed.damage().inos()).containsExactly(lost);
         });
     }
 

@@ -169,7 +169,8 @@ public record SmallObjects(List<CopyLocation> locations) {
             byte[] copy = sound.get(location);
             if (copy == null) {
                 throw new DamagedObjectException(
-                        "object " + Storages.where(storage.location(), location.in()) + " is not what was archived");
+                        "object " + Storages.where(storage.location(), String.valueOf(location.in()))
+                                + " is not what was archived");
             }
             all.add(new PackWriter.Encoded(location.name(), copy));
         }

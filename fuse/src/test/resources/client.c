@@ -268,7 +268,7 @@ static void handle(const char *path)
 	printf("%lu %d %u\n", s.st_ino, h->handle_type, h->handle_bytes);
 }
 
-static struct { const char *path; long offset; long length; long got, again, other; pthread_mutex_t lock; } crowd = {.lock = PTHREAD_MUTEX_INITIALIZER};
+static struct { const char *path; long offset; long length; long got, refused, other; pthread_mutex_t lock; } crowd = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 static void *one_of_crowd(void *unused)
 {
@@ -280,12 +280,12 @@ static void *one_of_crowd(void *unused)
 	close(fd);
 	free(space);
 	pthread_mutex_lock(&crowd.lock);
-	if (r == crowd.length) crowd.got++; else if (r < 0 && e == EAGAIN) crowd.again++; else crowd.other++;
+	if (r == crowd.length) crowd.got++; else if (r < 0 && e == EIO) crowd.refused++; else crowd.other++;
 	pthread_mutex_unlock(&crowd.lock);
 	return NULL;
 }
 
-/* So many threads on one processor read the same bytes. Prints how many got them, EAGAIN, and something else. */
+/* So many threads on one processor read the same bytes. Prints how many got them, EIO, and something else. */
 static void read_together(const char *path, int count, long offset, long length)
 {
 	pthread_t *threads = calloc(count, sizeof *threads);
@@ -297,12 +297,12 @@ static void read_together(const char *path, int count, long offset, long length)
 	pthread_attr_init(&small);
 	pthread_attr_setstacksize(&small, 65536);
 	crowd.path = path; crowd.offset = offset; crowd.length = length;
-	crowd.got = crowd.again = crowd.other = 0;
+	crowd.got = crowd.refused = crowd.other = 0;
 	for (int i = 0; i < count; i++)
 		if (pthread_create(&threads[i], &small, one_of_crowd, NULL)) { printf("no thread %d\n", i); return; }
 	for (int i = 0; i < count; i++) pthread_join(threads[i], NULL);
 	free(threads);
-	printf("%ld %ld %ld\n", crowd.got, crowd.again, crowd.other);
+	printf("%ld %ld %ld\n", crowd.got, crowd.refused, crowd.other);
 }
 
 static int run(void)

@@ -146,7 +146,7 @@ final class OfflineWaits {
      * Under the inode's group lock: whatever changes the block from now on wakes the waiter. To be followed by
      * {@link #await}.
      *
-     * @throws FsException EAGAIN if too many wait already, ENOLINK after {@link #end}
+     * @throws FsException EIO if too many wait already (EAGAIN for an NFS server), ENOLINK after {@link #end}
      */
     Waiter register(long ino, long block, int op) throws FsException {
         lock.lock();
@@ -172,7 +172,7 @@ final class OfflineWaits {
     private FsException refuse(long ino) {
         refused.increment();
         FsException refusal = new FsException(
-                Errno.EAGAIN,
+                CallerThread.currentRetries() ? Errno.EAGAIN : Errno.EIO,
                 "inode " + ino + ": " + waiters.size()
                         + " operations wait for offline contents already, no more may; is an archive agent staging on"
                         + " this mount?");
@@ -200,7 +200,7 @@ final class OfflineWaits {
         try {
             place = CallerThread.park(() -> cancel(waiter));
         } catch (FsException e) {
-            if (!forSpace || e.errno() != Errno.EAGAIN || blocked.get() >= MAX_BLOCKED) {
+            if (!forSpace || e.errno() != Errno.EIO || blocked.get() >= MAX_BLOCKED) {
                 finish(waiter, 0);
                 refused.increment();
                 throw e;

@@ -221,7 +221,7 @@ class OfflineWaitsTest {
         OfflineWaits waits = new OfflineWaits(counters, () -> 0, 2);
         waits.register(1, 0, READ);
         OfflineWaits.Waiter second = waits.register(1, 1, READ);
-        expect(Errno.EAGAIN, () -> waits.register(1, 2, READ));
+        expect(Errno.EIO, () -> waits.register(1, 2, READ));
         assertThat(counters.get("data_wait_refused").get()).isEqualTo(1);
         waits.wake(1);
         waits.await(second);

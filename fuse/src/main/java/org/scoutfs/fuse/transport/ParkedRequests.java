@@ -127,7 +127,7 @@ public final class ParkedRequests {
      * A place for the request that the calling reader has in flight. From here on it is seen by {@link #all}.
      *
      * @param cancel ends its wait
-     * @throws FsException EAGAIN: it cannot wait
+     * @throws FsException EIO if there is no room for it; EAGAIN for readahead, whose error no program sees
      */
     public Parked begin(Exchange x, Runnable cancel) throws FsException {
         InFlight.View view = x.inFlight().view();
@@ -205,9 +205,10 @@ public final class ParkedRequests {
         refused.increment();
         if (!refusalLogged) {
             refusalLogged = true;
-            LOG.log(System.Logger.Level.WARNING, "{0}: more get EAGAIN", reason);
+            LOG.log(System.Logger.Level.WARNING, "{0}: more get EIO", reason);
         }
-        throw new FsException(Errno.EAGAIN, reason);
+        // Libraries take EAGAIN for "no bytes yet", and then for the end of the file.
+        throw new FsException(Errno.EIO, reason);
     }
 
     @GuardedBy("lock")

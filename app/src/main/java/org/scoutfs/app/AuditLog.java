@@ -45,6 +45,7 @@ final class AuditLog {
             "secure on",
             "secure off",
             "secure new-secret",
+            "secure accept-open",
             "quota set",
             "quota-add",
             "quota-del",

@@ -11,6 +11,8 @@ public final class Magic {
     public static final int SRCH_PARENT = 0xb23a2a05;
     /** An addition of this project: {@link SecretBlock}. */
     public static final int SECRET = 0x6d1f52c7;
+    /** An addition of this project: the record that an administrator has accepted the volume as open. */
+    public static final int ACCEPTED_OPEN = 0x2c85e1a9;
     /** In the place of {@link #SUPER} on the data device, until a restore has finished. No volume has it. */
     public static final int UNFINISHED = 0x4f9b71e2;
 
@@ -27,6 +29,7 @@ public final class Magic {
             case SRCH_BLOCK -> "srch block";
             case SRCH_PARENT -> "srch parent";
             case SECRET -> "secret";
+            case ACCEPTED_OPEN -> "accepted open";
             default -> "0x%08x".formatted(magic);
         };
     }

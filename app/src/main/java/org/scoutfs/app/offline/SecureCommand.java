@@ -3,10 +3,14 @@ package org.scoutfs.app.offline;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.scoutfs.block.AcceptanceBlock;
 import org.scoutfs.block.SecretCopies;
 import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.cli.ioctl.VolumePath;
+import org.scoutfs.cli.mounts.MountedDevices;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.Sharing;
@@ -14,8 +18,10 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.host.NewSecret;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.SecretExposure;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code scoutfs secure}: spec/format/super-block.md#secure-volumes. */
@@ -36,12 +42,13 @@ import picocli.CommandLine.Option;
             SecureCommand.On.class,
             SecureCommand.Off.class,
             SecureCommand.Renew.class,
+            SecureCommand.AcceptOpen.class,
             SecureCommand.Status.class
         })
 public final class SecureCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
-        throw mistake("name what to do: on, off, new-secret or status");
+        throw mistake("name what to do: on, off, new-secret, accept-open or status");
     }
 
     static void warnIfExposed(Path meta, PrintWriter err) {
@@ -127,10 +134,11 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             if (superBlock.isSecure()) {
                 OfflineDevices.requireUnused(meta, superBlock, "be made an open one");
             } else if (SecretCopies.read(meta, superBlock.fsid()).secret() == null) {
-                meta.flush();
+                AcceptanceBlock.write(meta, superBlock.fsid());
                 return "is open already";
             }
             SecureSwitch.off(meta);
+            AcceptanceBlock.write(meta, superBlock.fsid());
             return "is now open";
         }
     }
@@ -156,6 +164,39 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             SecureSwitch.on(meta, NewSecret.generate());
             warnIfExposed(metaPath, err());
             return "has a new secret";
+        }
+    }
+
+    @Command(
+            name = "accept-open",
+            description = "Record that a mounted volume is meant to be open, so that 'scoutfs status' no longer reports"
+                    + " it on any host. Every process that reaches its ports can still join it and destroy it.",
+            footer = {"", "Example:", "  scoutfs secure accept-open -p /mnt/scoutfs"})
+    static final class AcceptOpen extends CommandWithHelp implements Callable<Integer> {
+        @Mixin
+        private final VolumePath path = new VolumePath();
+
+        @Override
+        public Integer call() throws FsException, IOException, InterruptedException {
+            MountedDevices mount = MountedDevices.at(NameText.path(path.get()));
+            try (BlockDevice meta =
+                    OfflineDevices.open("meta", mount.metaDevice(), Access.READ_WRITE, Sharing.SHARED)) {
+                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+                if (superBlock.fsid() != Long.parseUnsignedLong(mount.fsid(), 16)) {
+                    throw new FsException(
+                            Errno.EINVAL,
+                            "volume " + mount.fsid() + " was mounted from '" + meta.name()
+                                    + "', but that name now belongs to " + line(superBlock, "instead"),
+                            new Advice("run the command on another host, or mount the volume again"));
+                }
+                if (superBlock.isSecure()) {
+                    out().println(line(superBlock, "is secure, so there is nothing to accept"));
+                } else {
+                    AcceptanceBlock.write(meta, superBlock.fsid());
+                    out().println(line(superBlock, "is accepted as open"));
+                }
+            }
+            return 0;
         }
     }
 

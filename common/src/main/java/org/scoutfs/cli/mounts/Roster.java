@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.block.AcceptanceBlock;
 import org.scoutfs.block.BlockCache;
 import org.scoutfs.block.CacheLimits;
 import org.scoutfs.block.MetaDevice;
@@ -34,6 +35,7 @@ import org.scoutfs.quorum.LeaderFinder;
  * @param clients all mounts that have not left, by rid
  * @param leader where a server may be running; null if there is none
  * @param secure whether the volume is
+ * @param acceptedOpen whether the volume is open, and an administrator has accepted that
  */
 public record Roster(
         long fsid,
@@ -41,11 +43,13 @@ public record Roster(
         Map<Integer, QuorumBlock> slots,
         Map<Long, MountedClient> clients,
         LeaderFinder.@Nullable Leader leader,
-        boolean secure) {
+        boolean secure,
+        boolean acceptedOpen) {
     /** The control file with {@link #text}. */
     public static final String FILE = "roster";
 
     static final String SECURE = "secure";
+    static final String ACCEPTED_OPEN = "accepted_open";
 
     private static final long CACHE_BYTES = 16L << 20;
 
@@ -59,7 +63,7 @@ public record Roster(
             Map<Integer, QuorumBlock> slots,
             Map<Long, MountedClient> clients,
             LeaderFinder.@Nullable Leader leader) {
-        this(fsid, config, slots, clients, leader, false);
+        this(fsid, config, slots, clients, leader, false, false);
     }
 
     /**
@@ -82,7 +86,8 @@ public record Roster(
                         CacheLimits.of(CACHE_BYTES),
                         new Counters(),
                         new Triggers())) {
-                    return of(found, new QuorumBlockFile(metaDevice, found.fsid()), blocks);
+                    boolean accepted = !found.isSecure() && AcceptanceBlock.isPresent(device, found.fsid());
+                    return of(found, new QuorumBlockFile(metaDevice, found.fsid()), blocks, accepted);
                 } catch (StaleException e) {
                     if (attempt == ATTEMPTS) {
                         throw e;
@@ -92,7 +97,8 @@ public record Roster(
         }
     }
 
-    private static Roster of(SuperBlock found, QuorumBlockFile quorum, BlockCache blocks) throws FsException {
+    private static Roster of(SuperBlock found, QuorumBlockFile quorum, BlockCache blocks, boolean acceptedOpen)
+            throws FsException {
         Map<Integer, QuorumBlock> slots = new TreeMap<>();
         for (int slot = 0; slot < QuorumConfig.SLOTS; slot++) {
             if (found.quorumConfig().isPresent(slot)) {
@@ -115,13 +121,14 @@ public record Roster(
                 slots,
                 clients,
                 new LeaderFinder(quorum, found.quorumConfig()).find(),
-                found.isSecure());
+                found.isSecure(),
+                acceptedOpen);
     }
 
     /**
      * Lines {@code volume FSID CONFIG}, {@code slot NR BLOCK}, {@code mount RID ITEM} and {@code leader NR TERM}, all
      * hexadecimal; the structures have the bytes that they have on the device. A secure volume has a line
-     * {@code secure}.
+     * {@code secure}, and an open one that was accepted has a line {@code accepted_open}.
      */
     public String text() {
         StringBuilder text = new StringBuilder("volume %x %s\n".formatted(fsid, hex(QuorumConfig.SIZE, config::write)));
@@ -133,6 +140,9 @@ public record Roster(
         }
         if (secure) {
             text.append(SECURE).append('\n');
+        }
+        if (acceptedOpen) {
+            text.append(ACCEPTED_OPEN).append('\n');
         }
         return text.toString();
     }
@@ -149,6 +159,7 @@ public record Roster(
         Map<Long, MountedClient> clients = new TreeMap<>(Long::compareUnsigned);
         LeaderFinder.Leader leader = null;
         boolean secure = false;
+        boolean acceptedOpen = false;
         for (String line : text.split("\n")) {
             String[] words = line.split(" ");
             try {
@@ -164,13 +175,14 @@ public record Roster(
                         leader = new LeaderFinder.Leader(slot, number(words[2]), config.slot(slot));
                     }
                     case SECURE -> secure = true;
+                    case ACCEPTED_OPEN -> acceptedOpen = true;
                     default -> {}
                 }
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
                 throw new FsException(Errno.EINVAL, "the control file " + FILE + " has a malformed line: " + line, e);
             }
         }
-        return new Roster(fsid, config, slots, clients, leader, secure);
+        return new Roster(fsid, config, slots, clients, leader, secure, acceptedOpen);
     }
 
     private static String hex(int sizeBytes, ObjLongConsumer<MemorySegment> write) {

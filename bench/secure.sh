@@ -17,13 +17,13 @@ cluster() {
     local name=$1 port=$2 meta=$work/$1-meta.img data=$work/$1-data.img
     shift 2
     # Files, since a second mount of a block device would only show the first again.
-    (umask 077 && truncate -s 64G "$meta" "$data")
+    truncate -s 64G "$meta" "$data"
     mkdir "$work/$name-leader" "$work/$name"
     "$scoutfs" mkfs "$@" -Q "0,127.0.0.1,$port" "$meta" "$data" > /dev/null
     "$scoutfs" mount -o "quorum_slot_nr=0,metadev_path=$meta" --log "$work/daemon.log" "$data" "$work/$name-leader"
     "$scoutfs" mount -o "metadev_path=$meta" --log "$work/daemon.log" "$data" "$work/$name"
 }
 
-cluster open 42000
-cluster secure 42001 --secure
+cluster open 42000 --open
+cluster secure 42001
 "$root/bench/commits.py" "$@" "$work/open" "$work/secure"

@@ -19,6 +19,7 @@ from private import rehearse_privately
 from servers import Ganesha
 from sshsite import MOUNT, ROOT, SshSite, add_bridge
 
+GUESTS = 3  # Each takes a processor and 4 GiB.
 TARGET = "iqn.2026-01.test:volume"
 META, DATA = (f"/dev/mapper/360000000000000000e0000000001000{lun}" for lun in (1, 2))
 FENCE = "/usr/libexec/scoutfs-fenced/fence-scsi-pr"
@@ -76,7 +77,7 @@ def cut_a_path() -> None:
 
 
 def rehearse(options: argparse.Namespace) -> None:
-    site = SshSite(options.guests)
+    site = SshSite(GUESTS)
     add_bridge(1)
     add_bridge(2)
     serve_devices(site)
@@ -85,9 +86,6 @@ def rehearse(options: argparse.Namespace) -> None:
     together(lambda n: boot(site, options.image, n), site.numbers)
     say("the guests have booted")
     together(lambda n: set_up(site, n), site.numbers)
-    if options.guests == 2:
-        # Two members that start together can both lead.
-        site.on(1, f"mount {MOUNT}")
     spawn("cable", cut_a_path)
     site.expect(ROOT / "packaging/acceptance/scoutfs-acceptance", "report", 0, "mpath.*13 passed", "--fence-leader", "--store=/mnt/cold/store",
                 "--size=8M", "--files=20", "--timeout=1800", f"--seed={options.seed}")
@@ -100,5 +98,4 @@ def rehearse(options: argparse.Namespace) -> None:
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("image", metavar="DIR", type=lambda text: Path(text).absolute(), help="what guest-image has made")
-parser.add_argument("--guests", type=int, choices=(2, 3), default=2, help="each takes a processor and 4 GiB; default 2")
 rehearse_privately(parser, lambda _: ["qemu-system-x86_64", "qemu-img", "tgtd", "ganesha.nfsd", "ssh"], rehearse)

@@ -42,6 +42,6 @@ class ClusterDemoIT {
         Scoutfs.Result result = Scoutfs.run(dir, "demo", "volume", "--mounts=16");
 
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("--mounts 16 is not in 2..15");
+        assertThat(result.err()).contains("--mounts 16 is not in 3..15");
     }
 }

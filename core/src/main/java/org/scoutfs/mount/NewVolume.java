@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -17,6 +16,7 @@ import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.FileDevice;
+import org.scoutfs.device.PrivateImages;
 import org.scoutfs.device.Sharing;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.MkfsImage;
@@ -28,20 +28,26 @@ import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.VolumeSecret;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostRandom;
+import org.scoutfs.host.NewSecret;
 import org.scoutfs.host.WallTime;
 
 /** Makes empty volumes, each with ids of its own. */
 public final class NewVolume {
+    /** The reason why no new configuration may have exactly two quorum slots. */
+    public static final String TWO_SLOTS =
+            "two quorum slots are unsafe, because both members can lead at once and then fence each other";
+
     private static final int DEFAULT_ZONE_BLOCKS = 0;
 
     private NewVolume() {}
 
     /**
-     * Makes an empty volume of two new files. Each has 64 GiB, but takes up room only as it fills.
+     * Makes an empty, secure volume of two new files with mode 600. Each has 64 GiB, but takes up room only as it
+     * fills.
      *
      * @param members of the quorum slots 0, 1 and so on: an IPv4 address of the host that will mount with this slot,
      *     and a port that is free there
-     * @throws IllegalArgumentException if there are no such members
+     * @throws IllegalArgumentException if there are no such members, or exactly two
      * @throws FileAlreadyExistsException if one of the files is there. Whatever is thrown, nothing new is left
      */
     public static void create(Path meta, Path data, InetSocketAddress... members) throws IOException {
@@ -50,6 +56,9 @@ public final class NewVolume {
 
     /** As the other, with a data file of another size. */
     public static void create(Path meta, Path data, long dataBytes, InetSocketAddress... members) throws IOException {
+        if (members.length == 2) {
+            throw new IllegalArgumentException(TWO_SLOTS + "; give one member, or three or more");
+        }
         List<QuorumSlot> slots = new ArrayList<>();
         for (InetSocketAddress member : members) {
             slots.add(new QuorumSlot(slots.size(), address(member)));
@@ -64,13 +73,14 @@ public final class NewVolume {
         List<Path> made = new ArrayList<>();
         try {
             for (Path file : List.of(meta, data)) {
-                Files.createFile(file);
-                made.add(file);
-                extend(file, file.equals(data) ? dataBytes : bytes);
+                try (FileChannel channel = PrivateImages.create(file)) {
+                    made.add(file);
+                    channel.write(ByteBuffer.allocate(1), (file.equals(data) ? dataBytes : bytes) - 1);
+                }
             }
             try (BlockDevice metaDevice = FileDevice.open(meta, Access.READ_WRITE, Sharing.EXCLUSIVE);
                     BlockDevice dataDevice = FileDevice.open(data, Access.READ_WRITE, Sharing.EXCLUSIVE)) {
-                write(metaDevice, dataDevice, parameters);
+                write(metaDevice, dataDevice, parameters, NewSecret.generate());
             }
             made.clear();
         } finally {
@@ -85,12 +95,6 @@ public final class NewVolume {
             return InetAddr.parse(address.getHostAddress(), member.getPort());
         }
         throw new IllegalArgumentException("quorum slots have IPv4 addresses, not " + member);
-    }
-
-    private static void extend(Path file, long bytes) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.allocate(1), bytes - 1);
-        }
     }
 
     /**
@@ -123,12 +127,9 @@ public final class NewVolume {
     /**
      * Writes all of an empty volume; durable on return. The super blocks go last, each after what it stands for is
      * stable. What the devices held before goes first: if this is cut off, nothing is left that looks whole.
+     *
+     * @param secret makes the volume secure from its first moment; null makes an open one
      */
-    public static void write(BlockDevice meta, BlockDevice data, MkfsParameters parameters) throws IOException {
-        write(meta, data, parameters, null);
-    }
-
-    /** As the other. With a secret the volume is secure from its first moment. */
     public static void write(
             BlockDevice meta, BlockDevice data, MkfsParameters parameters, @Nullable VolumeSecret secret)
             throws IOException {

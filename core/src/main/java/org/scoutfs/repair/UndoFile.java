@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.PrivateImages;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.VolumeLayout;
 
@@ -71,7 +72,7 @@ public final class UndoFile {
 
     /** Writes a file for changes that are going to be made; stable on return. There is none if that fails. */
     static UndoFile create(Path path, BlockDevice meta, NavigableMap<Long, MemorySegment> changes) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = PrivateImages.create(path)) {
             try {
                 write(channel, meta, changes);
                 channel.force(true);

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.scoutfs.format.MkfsParameters.QuorumSlot;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.format.SuperBlockCheck;
 import org.scoutfs.format.VolumeLayout;
+import org.scoutfs.host.NewSecret;
 
 class NewVolumeTest {
     private static final long BYTES = 64L << 30;
@@ -37,7 +39,7 @@ class NewVolumeTest {
     /** Its super blocks would still be good, and a mount would meet blocks of neither volume. */
     @Test
     void nothingIsLeftOfTheVolumeBeforeWhenItIsCutOff() throws Exception {
-        NewVolume.write(meta, data, parameters());
+        NewVolume.write(meta, data, parameters(), NewSecret.generate());
         assertThat(isMountable()).isTrue();
 
         int cutOff = 1;
@@ -58,6 +60,10 @@ class NewVolumeTest {
             assertThat(isMountable(made, madeData)).isTrue();
             assertThat(SuperBlock.read(superBlock(made), 0).quorumConfig().toString())
                     .contains("42000");
+            assertThat(SuperBlock.read(superBlock(made), 0).isSecure()).isTrue();
+        }
+        for (Path file : List.of(metaFile, dataFile)) {
+            assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
         assertThat((long) Files.getAttribute(dataFile, "size")).isEqualTo(BYTES);
     }
@@ -85,6 +91,11 @@ class NewVolumeTest {
                         metaFile, dataFile, new InetSocketAddress(InetAddress.getByAddress(new byte[16]), 42000)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("IPv4");
+        InetSocketAddress first = new InetSocketAddress(InetAddress.getLoopbackAddress(), 42000);
+        InetSocketAddress second = new InetSocketAddress(InetAddress.getLoopbackAddress(), 42001);
+        assertThatThrownBy(() -> NewVolume.create(metaFile, dataFile, first, second))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("two quorum slots");
         assertThat(dir).isEmptyDirectory();
     }
 
@@ -94,7 +105,7 @@ class NewVolumeTest {
 
     private boolean isWritten() throws Exception {
         try {
-            NewVolume.write(ending(meta), ending(data), parameters());
+            NewVolume.write(ending(meta), ending(data), parameters(), NewSecret.generate());
             return true;
         } catch (IOException e) {
             return false;

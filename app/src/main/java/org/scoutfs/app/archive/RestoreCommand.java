@@ -42,6 +42,7 @@ import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.VolumeRestore;
 import org.scoutfs.cli.command.CommandWithHelp;
@@ -62,6 +63,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOptions;
+import org.scoutfs.mount.NewVolume;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -410,6 +412,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             long fsid,
             CatalogState state,
             SuperBlock former,
+            boolean secure,
             Result result,
             boolean unstaged,
             List<String> ruleRemarks) {}
@@ -423,6 +426,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
         Made made = catalogs.use(Moment.seconds(at), (catalog, state) -> {
             SuperBlock former = catalog.lookup(state).superBlock();
+            requireSafeSlots(former);
             log.plain("restoring the volume with fsid %016x as it was at %s"
                     .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
             stateSeconds = state.unixSeconds();
@@ -446,7 +450,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         // This is printed for an open volume too, because the lost volume may have been made secure after the restored
         // state.
         log.plain(
-                made.former.isSecure()
+                made.secure
                         ? "the new volume is secure, with a new secret"
                         : "the new volume is open: like the former one at that time, it does not authenticate hosts;"
                                 + " 'scoutfs secure on' changes that");
@@ -539,7 +543,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         boolean unstaged = stage && !stageAll(new ArchiveContext(volume, plan.stores(), log));
         List<String> ruleRemarks =
                 RestoredRules.remarks(StoredRules.read(volume), plan.stores().all(), settings);
-        return new Made(mount.fsid(), plan.state(), former, result, unstaged, ruleRemarks);
+        boolean secure = SecureSwitch.isOn(mount.metaDevice());
+        return new Made(mount.fsid(), plan.state(), former, secure, result, unstaged, ruleRemarks);
     }
 
     private void remarkOnGivenUp(StoreSet opened) {
@@ -604,8 +609,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (force || step == Step.FILLING) {
             words.add("--force");
         }
-        if (former.isSecure()) {
-            words.add("--secure");
+        // The hosts of an open volume may run the kernel module. No host depends on a drill.
+        if (!former.isSecure() && !drill) {
+            words.add("--open");
         }
         if (allowSmall) {
             words.add("--allow-small-size");
@@ -613,6 +619,18 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         words.addAll(List.of("--", NameText.of(devices.getFirst()), NameText.of(devices.getLast())));
         run(MkfsCommand.unfinished(), words);
         step = Step.FILLING;
+    }
+
+    /** The slots are set last. Those that would be refused then are refused here, before anything is written. */
+    private void requireSafeSlots(SuperBlock former) throws FsException {
+        List<String> inherited = VolumeFromStore.slots(former.quorumConfig());
+        if (slots.isEmpty() && inherited.size() == 2) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "the lost volume had the slots " + String.join(" and ", inherited) + ", but " + NewVolume.TWO_SLOTS
+                            + "; repeat the command with one slot, such as -Q " + inherited.getFirst()
+                            + ", or with three");
+        }
     }
 
     private List<String> quorumArguments(SuperBlock former) {

@@ -69,7 +69,7 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
             arity = "0..1",
             paramLabel = "N",
             fallbackValue = "3",
-            description = "Mount one volume N times, 2 to 15. The default is ${FALLBACK-VALUE}. This needs FUSE.")
+            description = "Mount one volume N times, 3 to 15. The default is ${FALLBACK-VALUE}. This needs FUSE.")
     private @Nullable Integer mounts;
 
     @Option(
@@ -125,9 +125,9 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
             return new TapeDemo(out, host, files());
         }
         if (mounts != null) {
-            if (mounts < 2 || mounts > VolumeLayout.QUORUM_SLOTS) {
+            if (mounts < 3 || mounts > VolumeLayout.QUORUM_SLOTS) {
                 throw new FsException(
-                        Errno.EINVAL, "--mounts " + mounts + " is not in 2.." + VolumeLayout.QUORUM_SLOTS);
+                        Errno.EINVAL, "--mounts " + mounts + " is not in 3.." + VolumeLayout.QUORUM_SLOTS);
             }
             if (!noFuse.isEmpty()) {
                 throw new FsException(Errno.EPERM, "--mounts needs FUSE: " + noFuse);

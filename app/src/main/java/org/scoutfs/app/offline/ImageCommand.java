@@ -11,6 +11,7 @@ import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.FileDevice;
+import org.scoutfs.device.PrivateImages;
 import org.scoutfs.device.Sharing;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -82,7 +83,7 @@ public final class ImageCommand extends OfflineCommand {
 
     private void create(long bytes) throws IOException, FsException {
         try {
-            Files.createFile(file);
+            PrivateImages.create(file).close();
         } catch (FileAlreadyExistsException e) {
             throw new FsException(
                     Errno.EEXIST,

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.alloc.AllocLevels;
+import org.scoutfs.block.AcceptanceBlock;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.DeviceErrors;
 import org.scoutfs.cli.command.Failures;
@@ -15,6 +16,7 @@ import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.DeviceException;
 import org.scoutfs.device.FileDevice;
+import org.scoutfs.device.PrivateImages;
 import org.scoutfs.device.Sharing;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
@@ -36,6 +38,9 @@ import picocli.CommandLine.Parameters;
         name = "mkfs",
         description = "Make an empty volume on a metadata and a data device. Both are block devices or regular files.",
         footer = {
+            "",
+            "The volume is secure: it admits only hosts that can read the metadata device, and encrypts their"
+                    + " connections. Regular files get mode 600.",
             "",
             "Examples:",
             "  scoutfs mkfs /dev/vg/meta /dev/vg/data -Q 0,10.0.0.1,42000 -Q 1,10.0.0.2,42000 -Q 2,10.0.0.3,42000",
@@ -94,10 +99,12 @@ public final class MkfsCommand extends OfflineCommand {
     private boolean force;
 
     @Option(
-            names = "--secure",
-            description =
-                    "Admit only hosts that can read the metadata device, and encrypt their connections. The kernel"
-                            + " module cannot mount such a volume. See 'scoutfs secure'.")
+            names = "--open",
+            description = "Make an open volume, which the kernel module can mount. Every process that reaches a quorum"
+                    + " port can join it and destroy it. See 'scoutfs secure'.")
+    private boolean open;
+
+    @Option(order = HelpLayout.RARE, names = "--secure", description = "Make a secure volume, which is the default.")
     private boolean secure;
 
     private boolean unfinished;
@@ -117,6 +124,9 @@ public final class MkfsCommand extends OfflineCommand {
                     "must specify at least one quorum slot with --quorum-slot|-Q",
                     new Advice("a slot is a number, the address of the host that has it, and a port: -Q"
                             + " 0,10.0.0.1,42000"));
+        }
+        if (open && secure) {
+            throw mistake("--open and --secure exclude each other");
         }
         requireSupported(formatVersion);
         List<QuorumSlot> slots = QuorumSlotText.parseAll(commandLine(), slotTexts);
@@ -140,6 +150,8 @@ public final class MkfsCommand extends OfflineCommand {
                 throw new FsException(Errno.EINVAL, problems.getFirst());
             }
             warnIfSoonFull(metaSize, slots.size());
+            PrivateImages.restrict(metaPath);
+            PrivateImages.restrict(dataPath);
             for (FileDevice device : devices) {
                 FormerEnd.clear(device);
             }
@@ -147,22 +159,38 @@ public final class MkfsCommand extends OfflineCommand {
                     meta,
                     unfinished ? new UnfinishedDataDevice(data) : data,
                     parameters,
-                    secure ? NewSecret.generate() : null);
-            VolumeSummary summary = new VolumeSummary(out(), "Created scoutfs filesystem:")
+                    open ? null : NewSecret.generate());
+            // A restore only copies what the lost volume was, and nobody may have chosen that.
+            if (open && !unfinished) {
+                AcceptanceBlock.write(meta, parameters.fsid());
+            }
+            new VolumeSummary(out(), "Created scoutfs filesystem:")
                     .devices(metaPath, dataPath)
                     .ids(parameters.fsid(), parameters.uuid())
                     .line("format version:", parameters.formatVersion())
                     .sizes(parameters.totalMetaBlocks(), parameters.totalDataBlocks())
-                    .quorum(QuorumSlotText.config(parameters.slots(), 1));
-            if (secure) {
-                summary.line("secure:", "yes");
-                SecureCommand.warnIfExposed(metaPath, err());
-            }
+                    .quorum(QuorumSlotText.config(parameters.slots(), 1))
+                    .line("secure:", open ? "no" : "yes");
+            explainAccess();
         }
         for (FileDevice device : devices) {
             FormerEnd.forgetPartitions(device, err());
         }
         return 0;
+    }
+
+    private void explainAccess() {
+        String meta = NameText.of(metaPath);
+        if (open) {
+            out().println("The volume is open: the kernel module can mount it, and every process that reaches a quorum"
+                    + " port can join it.");
+            out().println("To make it secure, unmount it everywhere and run: scoutfs secure on -F " + meta);
+        } else {
+            out().println("The volume is secure: it admits only hosts that can read its metadata device.");
+            out().println("The kernel module mounts only open volumes. For that, use 'mkfs --open', or unmount"
+                    + " everywhere and run: scoutfs secure off -F " + meta);
+            SecureCommand.warnIfExposed(metaPath, err());
+        }
     }
 
     private FileDevice open(String role, Path path) throws FsException {

@@ -9,6 +9,7 @@ import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.MkfsParameters.QuorumSlot;
 import org.scoutfs.format.QuorumConfig;
 import org.scoutfs.format.VolumeLayout;
+import org.scoutfs.mount.NewVolume;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -17,14 +18,18 @@ public final class QuorumSlotText {
     /** Describes the option. */
     static final String OPTION =
             "Let the mount with this slot (0 to 14), IPv4 address and port (1 to 65534) be elected."
-                    + " At least one is needed.";
+                    + " Give one slot, or three or more.";
 
     private static final int PORT_MAX = 65535;
     private static final String EXPECTED = "a slot, the IPv4 address of its host and a port, such as 0,10.0.0.1,42000";
 
     private QuorumSlotText() {}
 
-    /** @throws ParameterException for a text that is no slot, and for two that exclude each other */
+    /**
+     * Parses the slots of a new configuration.
+     *
+     * @throws ParameterException for a text that is no slot, for slots that exclude each other, and for exactly two
+     */
     public static List<QuorumSlot> parseAll(CommandLine line, List<String> texts) {
         List<QuorumSlot> slots = new ArrayList<>();
         for (String text : texts) {
@@ -33,6 +38,12 @@ public final class QuorumSlotText {
                 checkDistinct(line, other, slot, text);
             }
             slots.add(slot);
+        }
+        if (slots.size() == 2) {
+            throw new ParameterException(
+                    line,
+                    NewVolume.TWO_SLOTS + "; give one slot and mount the other host without quorum_slot_nr, or give"
+                            + " three slots on three hosts");
         }
         return slots;
     }

@@ -13,6 +13,7 @@ import org.scoutfs.cli.ioctl.VolumePath;
 import org.scoutfs.cli.mounts.MountedDevices;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.PrivateImages;
 import org.scoutfs.device.Sharing;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Option;
             "",
             "The hosts of a secure volume prove to each other that they know a secret on its metadata device. The"
                     + " kernel module and releases without this command cannot mount it.",
+            "New volumes are secure, unless 'scoutfs mkfs --open' makes them.",
             "A change that was cut short is finished by running the command again.",
             "",
             "Examples:",
@@ -74,6 +76,11 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
         /** @return the rest of a sentence that begins with the volume */
         abstract String change(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException;
 
+        final void writeNewSecret(BlockDevice meta) throws FsException, IOException {
+            PrivateImages.restrict(metaPath);
+            SecureSwitch.on(meta, NewSecret.generate());
+        }
+
         @Override
         public final Integer call() throws FsException, IOException {
             try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_WRITE)) {
@@ -105,9 +112,9 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             return state;
         }
 
-        private static String switchOn(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
+        private String switchOn(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
             OfflineDevices.requireUnused(meta, superBlock, "be made secure");
-            SecureSwitch.on(meta, NewSecret.generate());
+            writeNewSecret(meta);
             return "is now secure";
         }
 
@@ -161,7 +168,7 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             if (SecretCopies.read(meta, superBlock.fsid()).secret() != null) {
                 OfflineDevices.requireUnused(meta, superBlock, "get a new secret");
             }
-            SecureSwitch.on(meta, NewSecret.generate());
+            writeNewSecret(meta);
             warnIfExposed(metaPath, err());
             return "has a new secret";
         }

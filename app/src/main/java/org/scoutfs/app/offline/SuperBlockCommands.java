@@ -12,6 +12,7 @@ import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
+import org.scoutfs.device.PrivateImages;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.BlockHeader;
@@ -34,8 +35,7 @@ public final class SuperBlockCommands {
             description = "Replace the quorum slots of an unmounted volume.",
             footer = {
                 "",
-                "The slots given take the place of all former ones. Give one slot, or three or more: of two, both can"
-                        + " lead for a moment.",
+                "The slots given take the place of all former ones. Give one slot, or three or more.",
                 "",
                 "Example:",
                 "  scoutfs change-quorum-config -F -Q 0,10.0.0.1,42000 -Q 1,10.0.0.2,42000 -Q 2,10.0.0.3,42000"
@@ -252,6 +252,7 @@ public final class SuperBlockCommands {
                 if (checkOnly) {
                     out().println("All checks passed.");
                 } else if (newData != null && data != null) {
+                    PrivateImages.restrict(newData);
                     write(superBlock, data);
                     new VolumeSummary(out(), "Successfully initialized empty data device for scoutfs filesystem:")
                             .devices(metaPath, newData)

@@ -39,6 +39,8 @@ class EarlierReleasesIT {
     /** Its agents get their roles from the store's lock, and know neither the roster nor stamps. */
     private static final String WITHOUT_ROSTER = "7cac3497";
 
+    private static final List<String> OPEN = List.of("--open");
+
     private static final String ARCHIVES = "this agent archives";
 
     @TempDir
@@ -65,7 +67,7 @@ class EarlierReleasesIT {
     @CsvSource({OLDEST + ",''", OLDEST + ",',exclusive'", LAST + ",''", LAST + ",',exclusive'"})
     void programsKeepWhatTheyHold(String commit, String moreOptions) throws Exception {
         build(commit);
-        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {
             String place = volume.mountPoint().toString();
             String options = "quorum_slot_nr=0,metadev_path=" + volume.meta() + moreOptions;
             String log = "--log=" + volume.log();
@@ -88,7 +90,7 @@ class EarlierReleasesIT {
     @ValueSource(strings = {OLDEST, LAST})
     void aPresentAgentFollowsRulesThroughAnEarlierMount(String commit) throws Exception {
         build(commit);
-        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {
             Path top = volume.mountPoint();
             String options = "quorum_slot_nr=0,metadev_path=" + volume.meta();
             String data = volume.data().toString();
@@ -132,7 +134,7 @@ class EarlierReleasesIT {
     @Test
     void anEarlierAgentGoesOnWithItsStoreAndRefusesANewOne() throws Exception {
         build(OLDEST);
-        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {
             volume.mount("");
             String script = """
                 earlier=$1 mount=$2
@@ -174,7 +176,7 @@ class EarlierReleasesIT {
     void anAgentWithoutARosterDoesNoHarmBesidePresentOnes(boolean earlierFirst) throws Exception {
         build(WITHOUT_ROSTER);
         Path there = Files.createDirectory(dir.resolve("old"));
-        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, 1, "");
+        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, List.of(""), OPEN);
                 ArchiveAgent old = ArchiveAgent.ofStore(there, dir).launchedBy("env", JAVA, earlier);
                 ArchiveAgent one = old.onMount(cluster.mountPoint(0));
                 ArchiveAgent two = old.onMount(there)) {
@@ -259,7 +261,7 @@ class EarlierReleasesIT {
     @Test
     void aSiteOfTheLastReleaseIsUpgradedWhileMountedAndGoesBack() throws Exception {
         build(LAST);
-        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {
             mountEarlier("quorum_slot_nr=0,", volume.mountPoint());
             String script = """
                 earlier=$1; cd "$2"; shift 2; present=("$@")
@@ -313,7 +315,7 @@ class EarlierReleasesIT {
     @Test
     void anEarlierReleaseRefusesASecureVolumeAndChangesNothing() throws Exception {
         build(OLDEST);
-        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {
             String meta = volume.meta().toString();
             String data = volume.data().toString();
             List<String> old = List.of("env", JAVA, earlier);
@@ -356,7 +358,7 @@ class EarlierReleasesIT {
     void fileLocksHoldAmongPresentMountsAndTheEarlierOneIsNamed() throws Exception {
         build(OLDEST);
         Path old = Files.createDirectory(dir.resolve("old"));
-        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, 2, "file_locks=cluster");
+        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, List.of("file_locks=cluster", "file_locks=cluster"), OPEN);
                 LockHolders programs = new LockHolders()) {
             Path present = cluster.mountPoint(1);
             mountEarlier("", old);
@@ -376,7 +378,7 @@ class EarlierReleasesIT {
     void fileLocksAreLocalUnderAnEarlierLeaderAndBarTheWayBack() throws Exception {
         build(OLDEST);
         Path old = Files.createDirectory(dir.resolve("old"));
-        try (TestVolume volume = TestVolume.create(dir, PORT);
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT);
                 LockHolders programs = new LockHolders()) {
             Path present = volume.mountPoint();
             mountEarlier("quorum_slot_nr=0,", old);
@@ -442,7 +444,7 @@ class EarlierReleasesIT {
     @Test
     void quotasSkipNoLinkThatAnEarlierMountCannotCount() throws Exception {
         build(OLDEST);
-        try (TestVolume volume = TestVolume.create(dir, PORT)) {
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {
             String top = volume.mountPoint().toString();
             mountEarlier("quorum_slot_nr=0,", volume.mountPoint());
             try {

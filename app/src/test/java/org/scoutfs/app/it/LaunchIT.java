@@ -173,6 +173,8 @@ class LaunchIT {
                 "0,127.0.0.1," + (PORT + 1),
                 "-Q",
                 "1,127.0.0.1," + (PORT + 2),
+                "-Q",
+                "2,127.0.0.2," + (PORT + 2),
                 dir + "/meta3",
                 dir + "/data3");
         // Stands for mount(8): the helper looks at the name of its parent.

@@ -3,6 +3,7 @@ package org.scoutfs.app.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,10 +23,15 @@ import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.status.VolumeState;
 import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.mounts.OpenVolumeAcceptance;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.FileDevice;
 import org.scoutfs.device.Sharing;
+import org.scoutfs.format.InetAddr;
+import org.scoutfs.format.SuperBlock;
+import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.VolumeSecret;
 
 /** Secure volumes with real daemons. */
@@ -53,7 +59,7 @@ class SecureIT {
     void threeMountsOutliveTheirLeaderAndRefuseAnOldSecret() throws Exception {
         List<String> options = Collections.nCopies(3, "quorum_heartbeat_timeout_ms=2000");
         Path meta = dir.resolve("meta.img");
-        try (TestCluster cluster = TestCluster.create(dir, PORT, 3, options, List.of("--secure"))) {
+        try (TestCluster cluster = TestCluster.create(dir, PORT, 3, options)) {
             Files.writeString(cluster.mountPoint(0).resolve("file"), "first");
             assertThat(cluster.mountPoint(2).resolve("file")).hasContent("first");
             VolumeSecret old = SecretSearch.secretOf(meta);
@@ -102,7 +108,6 @@ class SecureIT {
             String meta = volume.meta().toString();
             String place = volume.mountPoint().toString();
             Files.setPosixFilePermissions(volume.meta(), PosixFilePermissions.fromString("rw-r--r--"));
-            scoutfs("secure", "on", "-F", meta);
             secret = SecretSearch.secretOf(volume.meta());
             volume.mountLasting("");
             assertThat(volume.log()).content().contains("all users may read");
@@ -143,6 +148,74 @@ class SecureIT {
         assertThat(scoutfs("archive", "restore", "--store", store, meta, data)).contains("the new volume is secure");
         assertThat(scoutfs("secure", "status", meta)).endsWith(" is secure\n");
         assertThat(SecretSearch.secretOf(restored.meta())).isNotEqualTo(secret);
+        for (Path image : List.of(restored.meta(), restored.data())) {
+            assertThat(Files.getPosixFilePermissions(image)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    @Test
+    void anOpenVolumeWithTwoSlotsMountsAndIsRestoredOnlyWithOthers() throws Exception {
+        String store = dir.resolve("store").toString();
+        try (TestVolume volume = TestVolume.createOpen(Files.createDirectory(dir.resolve("first")), PORT + 5)) {
+            try (BlockDevice device = FileDevice.open(volume.meta(), Access.READ_WRITE, Sharing.EXCLUSIVE)) {
+                MemorySegment block = MemorySegment.ofArray(new byte[VolumeLayout.SMALL_BLOCK_SIZE]);
+                device.read(VolumeLayout.SUPER_OFFSET, block);
+                SuperBlock two = SuperBlock.read(block, 0);
+                two.setQuorumConfig(
+                        two.quorumConfig().withVersion(2).withSlot(1, InetAddr.parse("127.0.0.1", PORT + 6)));
+                two.writeBlock(block, 0);
+                device.write(VolumeLayout.SUPER_OFFSET, block);
+            }
+            volume.mount("");
+            String place = volume.mountPoint().toString();
+            scoutfs("archive", "init", "-p", place, "--store", store);
+            scoutfs("archive", "run", "-p", place, "--store", store, "--once");
+            volume.unmount();
+        }
+        String meta = dir.resolve("meta.img").toString();
+        String data = dir.resolve("data.img").toString();
+        Programs.succeed(10, List.of("truncate", "-s", "64G", meta, data));
+        String slot = "0,127.0.0.1," + (PORT + 5);
+
+        assertThat(InProcess.run("archive", "restore", "--store", store, meta, data)
+                        .err())
+                .contains("two quorum slots are unsafe", "-Q " + slot);
+        assertThat(scoutfs("archive", "restore", "--drill", "-Q", slot, "--store", store, meta, data))
+                .contains("the new volume is secure");
+        assertThat(scoutfs("archive", "restore", "--force", "-Q", slot, "--store", store, meta, data))
+                .contains("the new volume is open");
+    }
+
+    @Test
+    void anOpenVolumeIsAcceptedForAllHostsWhileItIsMounted() throws Exception {
+        try (TestCluster cluster = TestCluster.create(dir, PORT + 4, 1, List.of("", ""), List.of("--open"))) {
+            assertThat(acceptance(cluster.mountPoint(1))).isEqualTo(OpenVolumeAcceptance.ACCEPTED);
+            // The kernel module's mkfs leaves zeros in this block.
+            try (BlockDevice meta = FileDevice.open(dir.resolve("meta.img"), Access.READ_WRITE, Sharing.SHARED)) {
+                meta.write(VolumeLayout.smallOffset(13), MemorySegment.ofArray(new byte[4096]));
+            }
+            assertThat(acceptance(cluster.mountPoint(1))).isEqualTo(OpenVolumeAcceptance.OPEN);
+
+            assertThat(scoutfs("secure", "accept-open", "-p", cluster.mountPoints().getFirst()))
+                    .endsWith(" is accepted as open\n");
+            assertThat(acceptance(cluster.mountPoint(1))).isEqualTo(OpenVolumeAcceptance.ACCEPTED);
+            cluster.unmountOneByOne(List.of(1, 0));
+            cluster.check();
+
+            scoutfs("secure", "on", "-F", dir.resolve("meta.img").toString());
+            cluster.mount(0);
+            assertThat(acceptance(cluster.mountPoint(0))).isEqualTo(OpenVolumeAcceptance.SECURE);
+            assertThat(scoutfs("secure", "accept-open", "-p", cluster.mountPoints().getFirst()))
+                    .contains("nothing to accept");
+        }
+    }
+
+    private static OpenVolumeAcceptance acceptance(Path mountPoint) throws InterruptedException {
+        return MountReader.withRosters(MountFacts.RUN, 60_000).read().stream()
+                .filter(mount -> mount.mountPoint().equals(mountPoint.toString()))
+                .map(OpenVolumeAcceptance::of)
+                .findAny()
+                .orElseThrow();
     }
 
     private static List<Path> files(Path directory) throws Exception {

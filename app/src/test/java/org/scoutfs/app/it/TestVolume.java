@@ -45,12 +45,22 @@ final class TestVolume implements AutoCloseable {
 
     /** @param dataSize as truncate takes it */
     static TestVolume create(Path directory, int port, String dataSize) throws IOException, InterruptedException {
+        return create(directory, port, dataSize, "--allow-small-size");
+    }
+
+    /** A new open volume, which releases without secure volumes can mount. */
+    static TestVolume createOpen(Path directory, int port) throws IOException, InterruptedException {
+        return create(directory, port, "64G", "--open");
+    }
+
+    private static TestVolume create(Path directory, int port, String dataSize, String option)
+            throws IOException, InterruptedException {
         TestVolume volume = new TestVolume(directory);
         Programs.shell(
                 10, "truncate -s 64G '%s'; truncate -s %s '%s'".formatted(volume.meta(), dataSize, volume.data()));
         Programs.scoutfs(
                 "mkfs",
-                "-A",
+                option,
                 "-Q",
                 "0,127.0.0.1," + port,
                 volume.meta().toString(),

@@ -62,7 +62,8 @@ class ChangeQuorumConfigTest {
         images.mounted(mount -> Images.write(mount, "/before", 5000));
         SuperBlock before = Images.superBlock(images.meta());
 
-        InProcess.Result result = change(images.meta(), "3,127.0.0.1," + (PORT + 1), "7,10.0.0.7,5000");
+        InProcess.Result result =
+                change(images.meta(), "3,127.0.0.1," + (PORT + 1), "7,10.0.0.7,5000", "9,10.0.0.9,5000");
 
         assertThat(result.err()).isEmpty();
         assertThat(result.exitCode()).isZero();
@@ -74,6 +75,7 @@ class ChangeQuorumConfigTest {
               quorum config version:  2
               quorum slots:           3: 127.0.0.1:%d
                                       7: 10.0.0.7:5000
+                                      9: 10.0.0.9:5000
             """.formatted(images.meta(), before.fsid(), before.uuid(), PORT + 1));
         SuperBlock after = Images.superBlock(images.meta());
         assertThat(after.header().seq()).isEqualTo(1);
@@ -237,12 +239,14 @@ class ChangeQuorumConfigTest {
                 .doesNotContain("leads");
 
         // Without slot 2 no FENCE event says that the leader of slot 1 was fenced.
-        assertThat(change(images.meta(), "0,127.0.0.1," + (PORT + 8), "1,127.0.0.2," + (PORT + 8))
+        String first = "0,127.0.0.1," + (PORT + 8);
+        assertThat(change(images.meta(), first, "1,127.0.0.2," + (PORT + 8), "3,127.0.0.3," + (PORT + 8))
                         .exitCode())
                 .isZero();
         VolumeState state = VolumeState.read(images.meta());
         assertThat(EarlierLeaders.suspects(state.slots(), state.config(), 9, 1)).isEmpty();
         assertThat(check(images).exitCode()).isZero();
+        assertThat(change(images.meta(), first).exitCode()).isZero();
         images.mounted(mount -> Images.write(mount, "/after", 5000));
     }
 

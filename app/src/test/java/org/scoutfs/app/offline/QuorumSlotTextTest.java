@@ -17,10 +17,10 @@ class QuorumSlotTextTest {
 
     @Test
     void takesSlotsInTheOrderGiven() {
-        assertThat(QuorumSlotText.parseAll(line, List.of("0,127.0.0.1,12345", "2,10.0.0.7,5000")))
+        assertThat(QuorumSlotText.parseAll(line, List.of("0,127.0.0.1,12345", "2,10.0.0.7,5000", "1,10.0.0.8,1")))
                 .extracting(slot -> slot.nr() + " " + slot.addr().dotted() + ":"
                         + slot.addr().port())
-                .containsExactly("0 127.0.0.1:12345", "2 10.0.0.7:5000");
+                .containsExactly("0 127.0.0.1:12345", "2 10.0.0.7:5000", "1 10.0.0.8:1");
     }
 
     @ParameterizedTest

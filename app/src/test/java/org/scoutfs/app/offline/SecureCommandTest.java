@@ -41,8 +41,7 @@ class SecureCommandTest {
     void create() throws IOException {
         images = new Images(Images.file(dir, "m.img", 4L << 30), Images.file(dir, "d.img", 8L << 30));
         meta = images.meta();
-        Files.setPosixFilePermissions(meta, PosixFilePermissions.fromString("rw-rw----"));
-        assertThat(succeed("mkfs", "--secure", "-A", "-V", "1", "-Q", SLOT, meta, images.data()))
+        assertThat(succeed("mkfs", "-A", "-V", "1", "-Q", SLOT, meta, images.data()))
                 .contains("secure:");
     }
 
@@ -125,6 +124,7 @@ class SecureCommandTest {
         assertThat(Images.superBlock(meta).inodeCount()).isEqualTo(1);
         assertThat(Images.superBlock(meta).isSecure()).isTrue();
         assertThat(SecretSearch.isIn(SecretSearch.secretOf(meta), undo)).isFalse();
+        assertThat(Files.getPosixFilePermissions(undo)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         succeed("repair", "--undo", undo, meta);
         assertThat(Images.superBlock(meta).isSecure()).isTrue();
 
@@ -191,7 +191,7 @@ class SecureCommandTest {
     @Test
     void mkfsErasesTheSecret() throws Exception {
         VolumeSecret secret = SecretSearch.secretOf(meta);
-        succeed("mkfs", "-f", "-A", "-Q", SLOT, meta, images.data());
+        succeed("mkfs", "--open", "-f", "-A", "-Q", SLOT, meta, images.data());
         assertThat(SecretSearch.isIn(secret, meta)).isFalse();
         assertThat(Images.superBlock(meta).isSecure()).isFalse();
     }
@@ -201,5 +201,7 @@ class SecureCommandTest {
         assertThat(run("secure", "on", "-F", meta).err()).isEmpty();
         Files.setPosixFilePermissions(meta, PosixFilePermissions.fromString("rw-r--r--"));
         assertThat(run("secure", "on", "-F", meta).err()).contains("all users may read", "chmod o-rw");
+        assertThat(run("secure", "new-secret", "-F", meta).err()).isEmpty();
+        assertThat(Files.getPosixFilePermissions(meta)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 }

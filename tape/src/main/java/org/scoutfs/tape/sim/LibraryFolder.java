@@ -10,6 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashSet;
@@ -90,6 +91,10 @@ public final class LibraryFolder implements ScsiBus {
                 throw new IOException("'" + ShownText.of(NameText.of(folder)) + "' is not empty; name a new folder");
             }
         }
+        // The cartridges will hold the contents of everybody's files.
+        Files.createDirectory(
+                folder.resolve("cartridges"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         for (int i = 1; i <= cartridges; i++) {
             Files.createDirectories(folder.resolve("cartridges/A%05dL9".formatted(i)));
         }

@@ -40,7 +40,7 @@ class Cluster:
         commands = []
         for i in mounts:
             self.places[i].mkdir(exist_ok=True)
-            words = [f"metadev_path={self.meta},quorum_slot_nr={i},file_locks=cluster", "transport=device" * (i == 1), self.options.o, more]
+            words = [f"metadev_path={self.meta},quorum_slot_nr={i}", "transport=device" * (i == 1), self.options.o, more]
             commands.append(subprocess.Popen(
                 [SCOUTFS, "mount", f"--log={self.places[i]}.log", "-o", ",".join(filter(None, words)), self.data, self.places[i]],
                 env=dict(os.environ, SCOUTFS_DAEMON_JAVA_OPTS=java), stdout=subprocess.DEVNULL))

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests file locks among three mounts of a new volume with file_locks=cluster. Needs root and git.
+"""Tests file locks among three mounts of a new volume with default options. Needs root and git.
 
 Prints a line for each case. Exits with 0 if all pass, else with 1.
 LOCKS_TIMEOUT has the seconds after which a step counts as hung, default 120.

@@ -139,7 +139,7 @@ tests:
         values: 3x10 2x10
       - series: 'scoutfs_mount_trouble{trouble="file_locks", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
-      - series: 'scoutfs_mount_trouble{trouble="file_lock_conflict", mountpoint="/mnt/a", instance="a:1"}'
+      - series: 'scoutfs_mount_trouble{trouble="file_locks_refused", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
       - series: 'scoutfs_quorum_failed{fsid="1", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
@@ -177,12 +177,12 @@ tests:
             exp_annotations:
               summary: "/mnt/a on a:1: file locks do not hold across hosts"
               description: "Give the mounts of this release file_locks=cluster, or file_locks=local to accept it. The kernel module refuses both, and keeps its locks local. 'scoutfs locks' names the mounts."
-      - alertname: ScoutfsFileLocksConflict
+      - alertname: ScoutfsFileLocksRefused
         eval_time: 50s
-      - alertname: ScoutfsFileLocksConflict
+      - alertname: ScoutfsFileLocksRefused
         eval_time: 60s
         exp_alerts:
-          - exp_labels: {severity: critical, trouble: file_lock_conflict, mountpoint: /mnt/a, instance: "a:1"}
+          - exp_labels: {severity: critical, trouble: file_locks_refused, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: programs on two hosts hold conflicting file locks"
               description: "'scoutfs locks' names the files and the programs: stop one program, and check the file."

@@ -182,8 +182,8 @@ groups:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: this mount takes no part in elections any more"
           description: "Unmount it and mount it again; until then one host less can die."
 
-      - alert: ScoutfsFileLocksConflict
-        expr: scoutfs_mount_trouble{trouble="file_lock_conflict"} == 1
+      - alert: ScoutfsFileLocksRefused
+        expr: scoutfs_mount_trouble{trouble="file_locks_refused"} == 1
         labels:
           severity: critical
         annotations:

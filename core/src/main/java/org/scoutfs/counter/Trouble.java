@@ -23,10 +23,10 @@ public enum Trouble {
 
     /** A daemon of the mount has died lately, and this one follows it. */
     RESTARTED,
-    /** File locks do not hold on all hosts, although they were asked to, or a program has taken one lately. */
+    /** File locks do not hold on all hosts, and programs may be using them. */
     FILE_LOCKS,
-    /** A program holds a file lock that excludes one which a program on another mount holds. */
-    FILE_LOCK_CONFLICT,
+    /** Programs get no file locks, because the leader does not know them. */
+    FILE_LOCKS_REFUSED,
     /** Programs have waited in vain for an archive agent to make room on the data device, and get ENOSPC. */
     NO_SPACE,
 

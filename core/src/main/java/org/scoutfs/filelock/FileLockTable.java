@@ -122,7 +122,7 @@ final class FileLockTable {
             file.alone = false;
             file.probe = null;
             file.requests.forEach(request -> request.ticket = 0);
-            file.reported = !leader.decidesAlone() && !file.held.isEmpty();
+            file.reported = leader.isOpen() && !leader.isLocal() && !file.held.isEmpty();
             if (file.reported) {
                 leader.send(new FileLockNotice(Kind.HOLDS, file.ino, 0));
             }
@@ -169,15 +169,7 @@ final class FileLockTable {
                 busy(file, request, own != null ? own : new Held(verdict.requireLock(), Locker.FOREIGN));
             }
             case DEADLOCK -> deadlock(file, request);
-            case FULL ->
-                finish(
-                        file,
-                        request,
-                        new Outcome(
-                                null,
-                                new FsException(
-                                        Errno.ENOLCK,
-                                        "the leader has as many files with locks as its max_file_locks allows")));
+            case FULL -> refuse(file, request, "the leader has as many files with locks as its max_file_locks allows");
             default -> throw new IllegalArgumentException(verdict.toString());
         }
     }
@@ -204,23 +196,25 @@ final class FileLockTable {
         if (request.ticket != 0) {
             return false;
         }
-        boolean alone = file.alone || leader.decidesAlone();
+        boolean alone = file.alone || leader.isLocal();
         Held obstacle = file.obstacle(request.lock);
-        if (obstacle == null && (alone || (!request.audits && file.covers(request.lock)))) {
+        if (obstacle == null && (alone || file.covers(request.lock))) {
             return grant(file, request);
         }
         if (obstacle != null && !request.waits()) {
             if (!mayBeGone(file, obstacle, request.sinceNanos)) {
                 busy(file, request, obstacle);
             }
+        } else if (!alone && leader.hasOldLeader()) {
+            refuse(
+                    file,
+                    request,
+                    "it would not hold against other hosts while the kernel module or an earlier release leads: "
+                            + LeaderSession.MOVE_THE_LEAD);
         } else if (obstacle != null && closesCircle(request, obstacle.lock.owner())) {
             deadlock(file, request);
         } else if (!alone && leader.isBehind(limit.getAsLong())) {
-            finish(
-                    file,
-                    request,
-                    new Outcome(
-                            null, new FsException(Errno.ENOLCK, "the leader does not take the notices of this mount")));
+            refuse(file, request, "the leader does not take the notices of this mount");
         } else if (!alone && leader.isOpen()) {
             request.ticket = ++lastTicket;
             file.reported = true;
@@ -283,6 +277,10 @@ final class FileLockTable {
 
     private void busy(LockedFile file, LockRequest request, Held obstacle) {
         finish(file, request, new Outcome(new FileLockEntry(file.ino, obstacle.lock, obstacle.locker, false), null));
+    }
+
+    private void refuse(LockedFile file, LockRequest request, String why) {
+        finish(file, request, new Outcome(null, new FsException(Errno.ENOLCK, why)));
     }
 
     private void deadlock(LockedFile file, LockRequest request) {

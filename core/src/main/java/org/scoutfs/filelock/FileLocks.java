@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.client.FileLockHandler;
 import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.counter.Trouble;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.LockRequest.Outcome;
@@ -29,7 +31,8 @@ import org.scoutfs.net.NoticeQueue;
  * all threads.
  *
  * <p>A call that needs the leader waits for it, also one that does not wait for the lock. It ends with EINTR if its
- * thread is interrupted or its program is killed, with ENOLCK at a limit, and with ENOLINK if the mount has ended.
+ * thread is interrupted or its program is killed, with ENOLCK at a limit or under a leader that does not know file
+ * locks, and with ENOLINK if the mount has ended.
  */
 public final class FileLocks implements FileLockHandler {
     private static final System.Logger LOG = System.getLogger(FileLocks.class.getName());
@@ -41,7 +44,7 @@ public final class FileLocks implements FileLockHandler {
     private final HeldLocks ranges;
     private final LeaderSession leader;
     private final FileLockTable table;
-    private final LockAudit audit;
+    private final ReachWarnings warnings;
     private volatile boolean ended;
 
     /**
@@ -59,23 +62,18 @@ public final class FileLocks implements FileLockHandler {
         this.clock = clock;
         this.refused = counters.get("file_lock_refused");
         this.ranges = new HeldLocks(ledger, limit);
+        this.warnings = new ReachWarnings(ranges, clock);
         this.leader = new LeaderSession(
                 sender,
                 ledger == null ? 0 : ledger.get(Ledger.Word.GENERATION),
                 scope,
-                counters.get("file_lock_notices_sent"));
+                counters.get("file_lock_notices_sent"),
+                warnings::reaches);
         this.table = new FileLockTable(ranges, leader, limit, clock, this::locked);
-        this.audit = new LockAudit(
-                table,
-                leader,
-                clock,
-                counters.troubles(),
-                step -> locked(() -> {
-                    if (!ended) {
-                        step.run();
-                    }
-                }));
-        counters.gauge("file_locks", this::count);
+        counters.gauge("file_locks", () -> read(ranges::count));
+        for (Trouble trouble : List.of(Trouble.FILE_LOCKS, Trouble.FILE_LOCKS_REFUSED)) {
+            counters.troubles().watch(trouble, () -> read(() -> warnings.reason(trouble)));
+        }
     }
 
     /**
@@ -115,7 +113,7 @@ public final class FileLocks implements FileLockHandler {
                 ranges.checkRoom(locker.uid());
             }
             if (ranges.release(file, range)) {
-                table.released(file);
+                released(file);
             }
         } finally {
             unlockMutex();
@@ -139,7 +137,7 @@ public final class FileLocks implements FileLockHandler {
                 }
             }
             if (ranges.release(file, held -> !held.lock.flock() && held.lock.owner() == owner)) {
-                table.released(file);
+                released(file);
             }
         });
     }
@@ -158,9 +156,14 @@ public final class FileLocks implements FileLockHandler {
             LockedFile file = table.find(ino);
             if (file != null
                     && ranges.release(file, held -> held.locker.handle() == handle && held.locker.serial() < serial)) {
-                table.released(file);
+                released(file);
             }
         });
+    }
+
+    private void released(LockedFile file) {
+        warnings.used();
+        table.released(file);
     }
 
     /** What the programs of this mount hold and wait for. */
@@ -193,12 +196,12 @@ public final class FileLocks implements FileLockHandler {
 
     /** Whether this mount keeps its locks to itself. */
     public boolean isLocal() {
-        mutex.lock();
-        try {
-            return leader.isLocal();
-        } finally {
-            mutex.unlock();
-        }
+        return read(leader::isLocal);
+    }
+
+    /** Whether the kernel module or an earlier release leads. */
+    public boolean hasOldLeader() {
+        return read(leader::hasOldLeader);
     }
 
     /** The kernel keeps the locks of this mount's programs, whatever the options say. The other mounts are told. */
@@ -240,10 +243,6 @@ public final class FileLocks implements FileLockHandler {
     public void connected(long term, boolean capable) {
         locked(() -> {
             if (leader.connected(term, capable)) {
-                // Without a session the locks were granted here alone, or by a predecessor that may have done so.
-                if (!leader.isOpen() && !leader.decidesAlone()) {
-                    audit.suspectAll();
-                }
                 table.beginSession();
             }
         });
@@ -289,7 +288,7 @@ public final class FileLocks implements FileLockHandler {
             if (ended) {
                 throw ended();
             }
-            leader.matters();
+            warnings.used();
             LockedFile file = table.find(request.ino);
             RangeLock own = file == null || request.kind == Kind.TEST ? null : file.around(lock);
             if (own == null || own.exclusive() != lock.exclusive()) {
@@ -372,10 +371,10 @@ public final class FileLocks implements FileLockHandler {
         return new FsException(Errno.ENOLINK, "the mount has ended, and takes no file locks");
     }
 
-    private long count() {
+    private <T> T read(Supplier<T> value) {
         mutex.lock();
         try {
-            return ranges.count();
+            return value.get();
         } finally {
             mutex.unlock();
         }

@@ -1,6 +1,6 @@
 package org.scoutfs.filelock;
 
-import java.lang.System.Logger.Level;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counter;
 import org.scoutfs.format.wire.FileLockBatch;
@@ -9,11 +9,14 @@ import org.scoutfs.net.NoticeQueue;
 
 /** This mount's session of file locks with its leader, and how far its locks reach. */
 final class LeaderSession {
-    private static final System.Logger LOG = System.getLogger(LeaderSession.class.getName());
+    /** What helps under a leader that does not know file locks. */
+    static final String MOVE_THE_LEAD = "let a host with this release lead. If programs on different hosts never lock"
+            + " the same files, mount with file_locks=local instead";
 
     private final NoticeQueue.Sender sender;
     private final Scope scope;
     private final Counter sent;
+    private final Consumer<Reach> news;
     private long lastSession;
     private long term;
     private boolean capable;
@@ -24,43 +27,40 @@ final class LeaderSession {
 
     private volatile Reach reach = Reach.UNKNOWN;
 
-    /** Whether the log has to say how far locks reach, and what it has said. */
-    private boolean matters;
-
-    private Reach logged = Reach.ALL;
-    private boolean audited = true;
-
-    /** @param generation how many daemons have had the mount before */
-    LeaderSession(NoticeQueue.Sender sender, long generation, Scope scope, Counter sent) {
+    /**
+     * @param generation how many daemons have had the mount before
+     * @param news is told how far locks reach, whenever that may have changed
+     */
+    LeaderSession(NoticeQueue.Sender sender, long generation, Scope scope, Counter sent, Consumer<Reach> news) {
         this.sender = sender;
         this.scope = scope;
         this.lastSession = generation << Integer.SIZE;
         this.local = scope == Scope.LOCAL;
-        this.matters = scope != Scope.DEFAULT;
         this.sent = sent;
+        this.news = news;
     }
 
     /** @return whether a new session has to {@link #begin} */
     boolean connected(long newTerm, boolean leaderIsCapable) {
-        boolean news = newTerm != term;
+        boolean begins = newTerm != term;
         term = newTerm;
         capable = leaderIsCapable;
-        return news;
+        return begins;
     }
 
     /** @return whether a new session has to {@link #begin} */
     boolean makeLocal() {
-        boolean news = !local && term != 0;
+        boolean begins = !local && term != 0;
         local = true;
-        matters = true;
-        return news;
+        return begins;
     }
 
     void begin() {
         queue = capable ? new NoticeQueue(++lastSession, term, sender) : null;
         send(new FileLockNotice(FileLockNotice.Kind.HELLO, 0, local ? 1 : 0));
         if (!capable) {
-            reaches(Reach.OLD_LEADER);
+            // That leader is another mount, so this one is never alone.
+            reaches(local ? localAmongOthers() : Reach.OLD_LEADER);
         }
     }
 
@@ -68,9 +68,9 @@ final class LeaderSession {
         return local;
     }
 
-    /** Whether the leader is asked for no lock. */
-    boolean decidesAlone() {
-        return local || (term != 0 && !capable);
+    /** Whether the leader does not know file locks, so that nobody can say what other mounts hold. */
+    boolean hasOldLeader() {
+        return term != 0 && !capable;
     }
 
     boolean isOpen() {
@@ -102,7 +102,7 @@ final class LeaderSession {
 
     void census(long others) {
         if (local) {
-            reaches((others & FileLockNotice.OTHER_MOUNTS) != 0 ? Reach.LOCAL : Reach.ALL);
+            reaches((others & FileLockNotice.OTHER_MOUNTS) != 0 ? localAmongOthers() : Reach.ALL);
         } else {
             reaches((others & FileLockNotice.OTHER_LOCAL) != 0 ? Reach.SOME : Reach.ALL);
         }
@@ -113,33 +113,12 @@ final class LeaderSession {
         return reach;
     }
 
-    /** A program asks for a lock. */
-    void matters() {
-        matters = true;
-        reaches(reach);
-    }
-
-    /** The log gives the all-clear only when the {@link LockAudit} has found no conflict. */
-    void setAudited(boolean clean) {
-        audited = clean;
-        reaches(reach);
+    private Reach localAmongOthers() {
+        return scope == Scope.LOCAL ? Reach.LOCAL : Reach.KERNEL;
     }
 
     private void reaches(Reach now) {
         reach = now;
-        if (!matters || now == logged || now == Reach.UNKNOWN || (now == Reach.ALL && !audited)) {
-            return;
-        }
-        logged = now;
-        if (now == Reach.LOCAL && scope == Scope.CLUSTER) {
-            LOG.log(
-                    Level.WARNING,
-                    "file locks hold on this host only: its kernel keeps them, although the mount has"
-                            + " file_locks=cluster. Unmount and mount again");
-        } else if (now != Reach.ALL) {
-            LOG.log(scope == Scope.LOCAL ? Level.INFO : Level.WARNING, "{0}", now.warning());
-        } else if (!local) {
-            LOG.log(Level.INFO, "file locks hold among all mounts of the volume again");
-        }
+        news.accept(now);
     }
 }

@@ -78,11 +78,11 @@ public record LockReport(String host, String mountPoint, boolean local, boolean 
 
     /** Of a mount whose programs are all in this JVM. */
     public static LockReport ofEmbedded(FileLocks locks) {
-        boolean local = locks.isLocal() || locks.reach() == Reach.OLD_LEADER;
+        boolean local = locks.isLocal();
         return of(
                 "",
                 "",
-                locks.isLocal(),
+                local,
                 locks.list().stream()
                         .map(entry -> ListedLock.of(entry, local)
                                 .withProcess(entry.locker().uid(), "java")));

@@ -24,9 +24,6 @@ final class LockRequest {
     final long sinceNanos;
     final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
-    /** Whether it is a TEST of the {@link LockAudit}, which the leader has to judge although the owner has the lock. */
-    boolean audits;
-
     /** Under which the leader has it; 0 if it has not. */
     long ticket;
 

@@ -2,8 +2,8 @@ package org.scoutfs.filelock;
 
 /** The mount option file_locks. */
 public enum Scope {
-    /** Not given: as CLUSTER in a JVM, where that costs nothing, and as LOCAL through FUSE (decision 49). */
-    DEFAULT,
+    /** The default: a lock holds against other hosts, or is refused (decision 49). */
     CLUSTER,
+    /** The administrator has chosen locks that hold on this mount only. */
     LOCAL
 }

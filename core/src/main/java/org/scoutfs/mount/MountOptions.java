@@ -42,7 +42,7 @@ public final class MountOptions {
     private boolean restarts = true;
     private boolean restartsAfterLoss;
     private boolean closeErrors;
-    private Scope fileLocks = Scope.DEFAULT;
+    private Scope fileLocks = Scope.CLUSTER;
     private String kernelCache = "full";
     private String transport = "auto";
     private volatile Networks networks = Networks.ALL;
@@ -319,7 +319,7 @@ public final class MountOptions {
             case "restart_with_silent_data_loss" -> restartsAfterLoss;
             case "close_errors" -> closeErrors;
             case "cache" -> kernelCache.equals(other.kernelCache);
-            case "file_locks" -> (fileLocks == Scope.CLUSTER) == (other.fileLocks == Scope.CLUSTER);
+            case "file_locks" -> fileLocks == other.fileLocks;
             case "networks" -> networks.equals(other.networks);
             default -> transport.equals(other.transport);
         };
@@ -340,8 +340,8 @@ public final class MountOptions {
         if (exclusive) {
             words.put("exclusive", "");
         }
-        if (fileLocks == Scope.CLUSTER) {
-            words.put("file_locks", "cluster");
+        if (fileLocks == Scope.LOCAL) {
+            words.put("file_locks", "local");
         }
         if (onlyRoot) {
             words.put("only_root", "");

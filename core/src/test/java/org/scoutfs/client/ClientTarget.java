@@ -110,7 +110,7 @@ public final class ClientTarget implements FuzzTarget {
             LockClient locks = new LockClient(client, host, counters, 32);
             client.setLocks(locks.messages());
             FileLocks fileLocks =
-                    new FileLocks(client::sendFileLocks, Scope.DEFAULT, () -> 1000, null, host.clock(), counters);
+                    new FileLocks(client::sendFileLocks, Scope.CLUSTER, () -> 1000, null, host.clock(), counters);
             client.setFileLocks(fileLocks);
             client.setHealth(() -> new HealthProbe.Answer(true, true, false, 0, 1));
             RawPeer socket = simulation.call(SECOND_NANOS, () -> {

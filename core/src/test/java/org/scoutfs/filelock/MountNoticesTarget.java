@@ -82,7 +82,7 @@ public final class MountNoticesTarget implements FuzzTarget {
         Run(Simulation simulation) {
             this.simulation = simulation;
             this.host = simulation.host(1);
-            this.locks = new FileLocks(leader, Scope.DEFAULT, () -> 500, null, host.clock(), counters);
+            this.locks = new FileLocks(leader, Scope.CLUSTER, () -> 500, null, host.clock(), counters);
         }
 
         boolean play(Steps steps) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -366,6 +367,7 @@ class FileLocksTest {
         cluster.mountAll(List.of(local));
         tryLock(a, flock(1, true));
 
+        assertThat(troubles(local)).isEmpty();
         assertThat(List.of(locks(a).reach(), locks(local).reach())).containsExactly(Reach.SOME, Reach.LOCAL);
         assertThat(List.of(tryLock(b, flock(1, true)), tryLock(local, flock(1, true))))
                 .containsExactly(false, true);
@@ -389,9 +391,8 @@ class FileLocksTest {
                 .hasMessageContaining("has ended");
     }
 
-    @Test
-    void locksThatConflictSinceTheModuleLedAreReportedUntilOneEnds() throws Exception {
-        cluster.lasting = true;
+    /** The module leads, and two members of this release follow. */
+    private Cluster.Node mountUnderModule() throws Exception {
         Cluster.Node module = cluster.member(0);
         module.runsModule = true;
         a = cluster.member(1);
@@ -399,30 +400,101 @@ class FileLocksTest {
         cluster.mountAll(List.of(module, a));
         cluster.mountAll(List.of(b));
         assertThat(module.leads()).isTrue();
-        for (Cluster.Node node : List.of(a, b)) {
-            assertThat(tryLock(node, flock(1, true))).isTrue();
-            assertThat(cluster.call(() -> locks(node).tryLock(INO + 1, flock(1, false), ROOT)))
-                    .isTrue();
-        }
+        return module;
+    }
+
+    @Test
+    void locksAreRefusedWhileTheModuleLeads() throws Exception {
+        Cluster.Node module = mountUnderModule();
+        assertThat(troubles(a)).containsOnlyKeys(Trouble.FILE_LOCKS_REFUSED);
+
+        assertThatThrownBy(() -> tryLock(a, flock(1, true)))
+                .hasStackTraceContaining("let a host with this release lead");
+        assertThatThrownBy(() -> cluster.call(() -> locks(a).test(INO, shared(1, 0, 0), ROOT)))
+                .hasStackTraceContaining("would not hold against other hosts");
+        assertThat(await(b, INO, shared(1, 0, 0)).state()).isEqualTo("ENOLCK");
+        assertThat(locks(a).list()).isEmpty();
 
         cluster.run(module::unmount);
         pass(3_000);
-        assertThat(List.of(conflict(a), conflict(b))).containsOnly("inode " + INO);
-
-        b.killDaemon();
-        b.sweepUp();
-        cluster.run(b::succeed);
-        pass(12_000);
-        assertThat(List.of(conflict(a), conflict(b))).containsOnly("inode " + INO);
-
-        unlock(a, flock(1, true));
-        pass(6_000);
-        assertThat(List.of(conflict(a), conflict(b))).containsOnly("");
-        assertThat(tryLock(a, flock(1, true))).isFalse();
+        assertThat(troubles(a)).isEmpty();
+        assertThat(List.of(tryLock(a, flock(1, true)), tryLock(b, flock(1, true))))
+                .containsExactly(true, false);
     }
 
-    private static String conflict(Cluster.Node node) {
-        return node.get().counters().troubles().now().getOrDefault(Trouble.FILE_LOCK_CONFLICT, "");
+    @Test
+    void localLocksAreGrantedWithoutAWarningWhileTheModuleLeads() throws Exception {
+        mountUnderModule();
+        Cluster.Node local = cluster.client(",file_locks=local");
+        cluster.mountAll(List.of(local));
+
+        assertThat(List.of(tryLock(local, flock(1, true)), tryLock(local, flock(2, true))))
+                .containsExactly(true, false);
+        assertThat(troubles(local)).isEmpty();
+    }
+
+    @Test
+    void aLockOutlastsTheLeadOfTheModuleAndItsWaiterIsRefused() throws Exception {
+        Cluster.Node first = cluster.member(0);
+        Cluster.Node second = cluster.member(1);
+        Cluster.Node third = cluster.member(2);
+        a = cluster.client("");
+        b = cluster.client("");
+        cluster.mountAll(List.of(first, second, third, a, b));
+        tryLock(a, exclusive(1, 0, 9));
+        Waiter waiter = await(b, INO, exclusive(1, 0, 0));
+
+        replaceMembers(List.of(first, second, third), true);
+        assertThat(waiter.state()).isEqualTo("ENOLCK");
+        assertThat(tryLock(a, shared(1, 0, 9))).as("weakening needs no leader").isTrue();
+        assertThat(tryLock(a, exclusive(2, 0, 0))).isFalse();
+
+        replaceMembers(List.of(first, second, third), false);
+        assertThat(List.of(tryLock(b, exclusive(1, 0, 0)), tryLock(b, shared(1, 0, 0))))
+                .containsExactly(false, true);
+    }
+
+    private void replaceMembers(List<Cluster.Node> members, boolean withModule) throws Exception {
+        for (Cluster.Node member : members) {
+            cluster.run(member::unmount);
+            member.runsModule = withModule;
+            cluster.mountAll(List.of(member));
+        }
+        pass(3_000);
+    }
+
+    @Test
+    void aMemberWithTheModuleIsATroubleOnlyWhileProgramsLock() throws Exception {
+        mount("");
+        Cluster.Node module = cluster.client("");
+        module.runsModule = true;
+        cluster.mountAll(List.of(module));
+        pass(100);
+        assertThat(locks(a).reach()).isEqualTo(Reach.SOME);
+        assertThat(troubles(a)).isEmpty();
+
+        assertThat(tryLock(a, flock(1, true))).isTrue();
+        unlock(a, flock(1, true));
+        assertThat(troubles(a)).containsOnlyKeys(Trouble.FILE_LOCKS);
+        assertThat(troubles(b)).isEmpty();
+
+        cluster.run(module::unmount);
+        pass(100);
+        assertThat(troubles(a)).isEmpty();
+    }
+
+    @Test
+    void aMountWhoseKernelKeepsItsLocksIsATroubleOnceThereIsAnother() throws Exception {
+        mount("");
+        cluster.run(() -> locks(a).makeLocal());
+        pass(100);
+
+        assertThat(List.of(locks(a).reach(), locks(b).reach())).containsExactly(Reach.KERNEL, Reach.SOME);
+        assertThat(troubles(a)).containsOnlyKeys(Trouble.FILE_LOCKS);
+    }
+
+    private static Map<Trouble, String> troubles(Cluster.Node node) {
+        return node.get().counters().troubles().now();
     }
 
     /** The leader is not asked for the file that only one mount uses. */

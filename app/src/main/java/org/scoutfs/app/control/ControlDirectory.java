@@ -69,9 +69,7 @@ public final class ControlDirectory implements AutoCloseable {
         Map<String, ControlNode> activity =
                 new HashMap<>(fuse == null ? Map.of() : new ActivityFiles(mount, fuse, host).files());
         if (fuse != null) {
-            FileLockFiles locks = new FileLockFiles(mount, fuse, host);
-            control.ends.addFirst(locks::close);
-            activity.putAll(locks.files());
+            activity.putAll(new FileLockFiles(mount, fuse, host).files());
         }
         activity.put(Stall.FILE, ControlNode.file(stalls::text));
         ControlTree.Surroundings around = new ControlTree.Surroundings(

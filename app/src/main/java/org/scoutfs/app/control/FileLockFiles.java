@@ -16,7 +16,6 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.filelock.ListedLock;
 import org.scoutfs.filelock.LockReport;
-import org.scoutfs.filelock.Reach;
 import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fuse.FuseMount;
@@ -26,7 +25,7 @@ import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.SimpleCredentials;
 
 /** Files from which {@code scoutfs locks} has the file locks of the cluster, and {@code status} how far they hold. */
-final class FileLockFiles implements AutoCloseable {
+final class FileLockFiles {
     /** Other mounts have three seconds for their answers. */
     private static final long LIST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
@@ -39,7 +38,6 @@ final class FileLockFiles implements AutoCloseable {
     private final DeviceNumber device;
     private final TimedRead<List<Member>> cluster;
     private final PathSearch search;
-    private final Thread watch;
 
     FileLockFiles(Mount mount, FuseMount fuse, Host host) {
         this.mount = mount;
@@ -52,9 +50,6 @@ final class FileLockFiles implements AutoCloseable {
                 LIST_CACHE_NANOS,
                 () -> LockCollector.collect(mount, locks, this::report, host));
         this.search = new PathSearch(host, PATHS_TIMEOUT_NANOS);
-        LockReachWatch reach = new LockReachWatch(
-                locks.scope(), locks::reach, this::oneOfKernel, mount.counters().troubles(), host.clock());
-        this.watch = host.threads().virtual("lock-reach-watch", reach::run);
         mount.client().setFileLockList(() -> report().text());
     }
 
@@ -66,21 +61,15 @@ final class FileLockFiles implements AutoCloseable {
                 new ControlNode.Personal(this::list));
     }
 
-    private List<ListedLock> oneOfKernel() {
-        return KernelLocks.read(KernelLocks.FILE, device, 1).locks().stream()
-                .map(new LockingProcesses()::describe)
-                .toList();
-    }
-
     /** The kernel keeps the locks of directories on every mount. */
     private LockReport report() {
         LockingProcesses processes = new LockingProcesses();
-        KernelLocks ofKernel = KernelLocks.read(KernelLocks.FILE, device, KernelLocks.MAX_LINES);
-        boolean local = locks.reach() == Reach.OLD_LEADER;
+        KernelLocks ofKernel = KernelLocks.read(KernelLocks.FILE, device);
+        boolean local = locks.isLocal();
         Stream<ListedLock> all = Stream.concat(
                 locks.list().stream().map(entry -> ListedLock.of(entry, local)),
                 ofKernel.locks().stream().map(processes::describe));
-        LockReport report = LockReport.of(HostName.now(), mountPoint, locks.isLocal(), all);
+        LockReport report = LockReport.of(HostName.now(), mountPoint, local, all);
         return report.withLocks(
                 report.locks().stream().map(processes::describe).toList(), report.cut() || ofKernel.cut());
     }
@@ -107,10 +96,5 @@ final class FileLockFiles implements AutoCloseable {
                         .filter(lock -> lock.uid() == uid && uid != ListedLock.NO_USER)
                         .toList(),
                 report.cut());
-    }
-
-    @Override
-    public void close() {
-        watch.interrupt();
     }
 }

@@ -29,12 +29,11 @@ record KernelLocks(List<ListedLock> locks, boolean cut) {
     private static final Pattern LINE = Pattern.compile(
             "\\d+: +(-> +)?(FLOCK|POSIX|OFDLCK) +\\S+ +(READ|WRITE) +(-?\\d+) \\w+:\\w+:(\\d+) (\\d+) (\\d+|EOF)");
 
-    /** @param limit how many are enough */
-    static KernelLocks read(Path file, DeviceNumber device, int limit) {
+    static KernelLocks read(Path file, DeviceNumber device) {
         String ofDevice = " %02x:%02x:".formatted(device.major(), device.minor());
         List<ListedLock> locks = new ArrayList<>();
         try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-            for (int count = 0; count < MAX_LINES && locks.size() < limit; count++) {
+            for (int count = 0; count < MAX_LINES; count++) {
                 String line = in.readLine();
                 if (line == null) {
                     return new KernelLocks(locks, false);

@@ -11,7 +11,6 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.filelock.LockReport;
-import org.scoutfs.filelock.Reach;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.mount.ClusterMember;
@@ -52,7 +51,7 @@ final class LockCollector {
             if (mount.activity().server() == null) {
                 answer = Answer.NO_LEADER;
             } else if (e.errno() == Errno.EOPNOTSUPP) {
-                boolean relayFails = locks.reach() == Reach.OLD_LEADER;
+                boolean relayFails = locks.hasOldLeader();
                 answer = relayFails && !member.role().equals("leader") ? Answer.OLD_LEADER : Answer.UNSUPPORTED;
             }
         } catch (IllegalArgumentException e) {

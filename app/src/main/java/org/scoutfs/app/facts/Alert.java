@@ -104,11 +104,6 @@ public enum Alert {
             "compare the file with a copy or write it again ('scoutfs ino-path INODE -p DIR' shows its name); keep the"
                     + " log. This is shown until the volume is mounted again",
             "Most often these are stores through a mapping while a device failed. 'scoutfs status' names the inode."),
-    FILE_LOCKS_CONFLICT(
-            Severity.CRITICAL,
-            "programs on two hosts hold conflicting file locks",
-            "'scoutfs locks' names the files and the programs: stop one program, and check the file",
-            "Both got their lock while the kernel module or an earlier release led the cluster."),
     METADATA_FULL(
             Severity.CRITICAL,
             "whatever needs more metadata fails with ENOSPC",
@@ -212,9 +207,18 @@ public enum Alert {
     FILE_LOCKS_LOCAL(
             Severity.WARNING,
             "file locks do not hold across hosts",
-            "give the mounts of this release file_locks=cluster, or file_locks=local to accept it. The kernel module"
-                    + " refuses both, and keeps its locks local. 'scoutfs locks' names the mounts",
-            ""),
+            "{on the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this release and"
+                    + " without file_locks=local. Until then, do not let programs there share locked files with other"
+                    + " hosts}",
+            "If only other mounts have local locks, the alert comes when a program on this one locks a file, and ends"
+                    + " an hour after the last lock."),
+    FILE_LOCKS_REFUSED(
+            Severity.WARNING,
+            "programs get no file locks",
+            "let a host with this release lead: unmount the leader, and give most quorum slots to such hosts. If"
+                    + " programs on different hosts never lock the same files, mount with file_locks=local instead",
+            "The kernel module or an earlier release leads, so a lock would not hold against other hosts. Lock calls"
+                    + " fail with ENOLCK."),
     DAEMON_RESTARTED(
             Severity.WARNING,
             "the daemon has died in the last ten minutes, and a new one serves the mount",

@@ -16,6 +16,7 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.tape.status.TapeProgress;
+import org.scoutfs.cli.mounts.LockReach;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.system.HostName;
 import org.scoutfs.counter.Trouble;
@@ -177,7 +178,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         for (Trouble trouble : Trouble.values()) {
             String reason = troubles.get(trouble.word());
             if (reason != null) {
-                found.add(of(trouble, where, reason));
+                found.add(of(trouble, mount, reason));
             }
         }
         Problem waiting = MountTrouble.waiting(mount);
@@ -231,7 +232,8 @@ public record Problem(String alert, boolean urgent, String where, String what, S
     }
 
     /** What the daemon of a mount reports by itself. */
-    private static Problem of(Trouble trouble, String where, String reason) {
+    private static Problem of(Trouble trouble, MountFacts mount, String reason) {
+        String where = mount.mountPoint();
         return switch (trouble) {
             case DATA_DEVICE -> Alert.DATA_DEVICE_FAILS.problem(where, reason);
             case DATA_DEVICE_DIFFERS -> Alert.DATA_DEVICE_DIFFERS.problem(where, reason);
@@ -242,8 +244,12 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case INPUT_OUTPUT_ERROR -> Alert.INPUT_OUTPUT_ERRORS.problem(where, reason, ", the last one");
             case LOST_CHANGES -> Alert.LOST_CHANGES.problem(where, reason);
             case RESTARTED -> Alert.DAEMON_RESTARTED.problem(where, reason);
-            case FILE_LOCKS -> Alert.FILE_LOCKS_LOCAL.problem(where, "").withReasonOfDaemon(reason);
-            case FILE_LOCK_CONFLICT -> Alert.FILE_LOCKS_CONFLICT.problem(where, reason);
+            case FILE_LOCKS ->
+                LockReach.of(mount).needsNewMount()
+                        ? Alert.FILE_LOCKS_LOCAL.problem(
+                                where, reason, "unmount it and mount it again; 'scoutfs restart' is not enough")
+                        : Alert.FILE_LOCKS_LOCAL.problem(where, "").withReasonOfDaemon(reason);
+            case FILE_LOCKS_REFUSED -> Alert.FILE_LOCKS_REFUSED.problem(where, reason);
             case NO_SPACE ->
                 Alert.DATA_FULL
                         .problem(where, "")

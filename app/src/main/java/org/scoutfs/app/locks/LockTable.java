@@ -34,7 +34,7 @@ final class LockTable {
             long end = lock.range().end();
             return List.of(
                     lock.state(),
-                    ShownText.of(host(member)),
+                    ShownText.of(member.host()),
                     lock.pid() == 0 ? "-" : Integer.toString(lock.pid()),
                     lock.program().isEmpty() ? "-" : ShownText.of(lock.program()),
                     lock.uid() == ListedLock.NO_USER ? "-" : users.name(lock.uid()),
@@ -111,7 +111,7 @@ final class LockTable {
     private void fields(Member member, FieldSink to) {
         to.text("fsid", fsid);
         to.text("rid", "%016x".formatted(member.rid()));
-        to.text("host", host(member));
+        to.text("host", member.host());
         to.text("address", member.address());
         to.text("answer", member.answer().word());
         if (member.answer() == Answer.LISTED) {
@@ -130,9 +130,7 @@ final class LockTable {
     List<String> remarks() {
         List<String> remarks = new ArrayList<>();
         for (Member member : members) {
-            String place = member.report().mountPoint();
-            String name = ShownText.of(host(member) + (place.isEmpty() ? "" : ":" + place))
-                    + " (mount %016x) ".formatted(member.rid());
+            String name = ShownText.of(member.name()) + " (mount %016x) ".formatted(member.rid());
             if (member.answer() != Answer.LISTED) {
                 remarks.add(name + whyNotListed(member.answer()));
             }
@@ -154,16 +152,9 @@ final class LockTable {
         return switch (answer) {
             case UNSUPPORTED -> "is of the kernel module or an earlier release: its locks are local, and not listed";
             case OLD_LEADER ->
-                "cannot be asked while the kernel module or an earlier release leads: its locks are local, and not"
-                        + " listed";
+                "cannot be asked while the kernel module or an earlier release leads: its locks are not listed";
             case NO_LEADER -> "cannot be asked without a leader: its locks are not listed; see 'scoutfs status'";
             case LISTED, NO_ANSWER -> "does not answer: its locks are not listed, and hold until it is fenced";
         };
-    }
-
-    private static String host(Member member) {
-        return member.report().host().isEmpty()
-                ? member.address().replaceFirst(":\\d+$", "")
-                : member.report().host();
     }
 }

@@ -59,7 +59,7 @@ public enum Metric {
     LOCK_WAITS(Type.COUNTER, "lock_waits", "Operations that had to wait for a cluster lock."),
     LOCK_REVOCATIONS(Type.COUNTER, "lock_revocations", "Cluster locks that a mount had to give up for others."),
 
-    FILE_LOCKS(Type.GAUGE, "file_locks", "Ranges that programs have locked, with file_locks=cluster."),
+    FILE_LOCKS(Type.GAUGE, "file_locks", "Ranges that programs have locked, unless the kernel keeps them."),
     FILE_LOCKS_REFUSED(Type.COUNTER, "file_locks_refused", "File locks that failed with ENOLCK."),
     FILE_LOCK_ENTRIES(Type.GAUGE, "file_lock_leader_entries", "What the leader uses of max_file_locks."),
 

@@ -40,9 +40,9 @@ public final class MountHelp {
         all.add(new Entry("exclusive", "", "", "Let no other mount use the volume while this one lives.", false));
         all.add(new Entry(
                 "file_locks",
-                "local|cluster",
-                "local",
-                "Whether flock and fcntl locks hold across hosts. Each close gets slower.",
+                "cluster|local",
+                "cluster",
+                "Whether flock and fcntl locks hold across hosts, or on this one only.",
                 false));
         all.add(new Entry("only_root", "", "", "Let only root use this mount. Changes of names get faster.", false));
         all.add(new Entry("norestart", "", "", "Start no new daemon if the daemon dies.", false));

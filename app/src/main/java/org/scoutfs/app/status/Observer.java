@@ -52,11 +52,11 @@ final class Observer {
     /** What this host knows itself: for those who look all the time. It names no program. */
     Overview observe() throws InterruptedException {
         List<MountFacts> mounts = host.read();
-        return observe(mounts, stores.read(mounts), List.of());
+        return observe(mounts, stores.read(mounts), List.of(), Map.of());
     }
 
     /**
-     * Also what only the daemons of other hosts know, if something waits.
+     * Also what only the daemons of other hosts know, if something waits or file locks do not hold everywhere.
      *
      * @param path selects the volume that is mounted there; null for all volumes
      */
@@ -77,7 +77,8 @@ final class Observer {
                         ? ClusterActivity.with(cluster.read()).stream()
                                 .filter(selected)
                                 .toList()
-                        : List.of());
+                        : List.of(),
+                LocalLockHosts.ask(run, mounts));
     }
 
     /**
@@ -110,8 +111,12 @@ final class Observer {
                 .toList();
     }
 
-    /** @param cluster the mounts of all hosts with their activity; none if they were not asked */
-    private Overview observe(List<MountFacts> mounts, Stores.Poll poll, List<MountFacts> cluster)
+    /**
+     * @param cluster the mounts of all hosts with their activity; none if they were not asked
+     * @param localLocks as {@link LocalLockHosts#ask}
+     */
+    private Overview observe(
+            List<MountFacts> mounts, Stores.Poll poll, List<MountFacts> cluster, Map<String, List<String>> localLocks)
             throws InterruptedException {
         List<StoreFacts> archives = poll.stores();
         Map<String, List<MountFacts>> byVolume = mounts.stream()
@@ -150,7 +155,8 @@ final class Observer {
                                     scrub.fsid().equals(fsid) && scrub.last().isKnown())
                             .toList(),
                     archive,
-                    archive == null ? List.of() : SpaceWaiters.of(archive.disk(), members, cluster)));
+                    archive == null ? List.of() : SpaceWaiters.of(archive.disk(), members, cluster),
+                    localLocks.getOrDefault(fsid, List.of())));
         });
         long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
         List<Problem> problems = new ArrayList<>(fencingElsewhere(mounts, cluster));

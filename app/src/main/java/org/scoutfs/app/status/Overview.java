@@ -69,6 +69,7 @@ record Overview(
      * @param data the same
      * @param scrubs of this host, the last ones
      * @param archive null if it has no store, or does not answer
+     * @param localLocks a line for each mount of any host whose file locks are local; users' text
      */
     record Volume(
             List<MountFacts> local,
@@ -77,7 +78,8 @@ record Overview(
             @Nullable Space data,
             List<ScrubFacts> scrubs,
             @Nullable ArchiveFigures archive,
-            List<SpaceWaiters> waiters)
+            List<SpaceWaiters> waiters,
+            List<String> localLocks)
             implements Row {
         String fsid() {
             return local.getFirst().fsid();
@@ -144,6 +146,7 @@ record Overview(
                         scrub.last().problems().size());
             }
             to.rows("file_locks", local.stream().map(LockReach::of).toList());
+            to.texts("local_file_locks", localLocks);
             to.rows("mounts", mounts);
         }
     }

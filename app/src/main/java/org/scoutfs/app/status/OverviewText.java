@@ -53,6 +53,7 @@ final class OverviewText {
         volume.waiters().forEach(waiters -> line("  waits     " + waiters.words()));
         line("  metadata  " + space(volume.metadata()));
         volume.fileLocks().forEach(words -> line("  locks     " + words));
+        volume.localLocks().forEach(words -> line("            " + words));
         for (MountFacts mount : volume.local()) {
             String version = mount.get("version");
             if (!version.equals(BuildVersion.text())) {

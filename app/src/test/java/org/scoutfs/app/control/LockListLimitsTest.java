@@ -47,7 +47,7 @@ class LockListLimitsTest {
         Path file = Files.writeString(dir.resolve("locks"), lines);
         DeviceNumber device = new DeviceNumber(0, 47);
 
-        assertThat(KernelLocks.read(file, device, 100))
+        assertThat(KernelLocks.read(file, device))
                 .isEqualTo(new KernelLocks(
                         List.of(
                                 ofKernel(5, false, true, 99, false, 10),
@@ -56,7 +56,7 @@ class LockListLimitsTest {
                                 ofKernel(6, true, false, Long.MAX_VALUE, false, 12)),
                         false));
         Files.writeString(file, "other\n".repeat(KernelLocks.MAX_LINES) + lines);
-        assertThat(KernelLocks.read(file, device, 100)).isEqualTo(new KernelLocks(List.of(), true));
+        assertThat(KernelLocks.read(file, device)).isEqualTo(new KernelLocks(List.of(), true));
     }
 
     @Test

@@ -358,7 +358,7 @@ class EarlierReleasesIT {
     void fileLocksHoldAmongPresentMountsAndTheEarlierOneIsNamed() throws Exception {
         build(OLDEST);
         Path old = Files.createDirectory(dir.resolve("old"));
-        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, List.of("file_locks=cluster", "file_locks=cluster"), OPEN);
+        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, List.of("", ""), OPEN);
                 LockHolders programs = new LockHolders()) {
             Path present = cluster.mountPoint(1);
             mountEarlier("", old);
@@ -368,6 +368,7 @@ class EarlierReleasesIT {
                                 .exitCode())
                         .isEqualTo(7);
                 saysOfLocks(present, cluster.log(1), "is of the kernel module or an earlier release");
+                assertThat(Programs.scoutfs("locks", present.toString())).contains(present + "/f");
             } finally {
                 Unmount.unmount(old, Unmount.How.CLEAN, 60);
             }
@@ -375,15 +376,14 @@ class EarlierReleasesIT {
     }
 
     @Test
-    void fileLocksAreLocalUnderAnEarlierLeaderAndBarTheWayBack() throws Exception {
+    void fileLocksAreRefusedUnderAnEarlierLeaderAndBarTheWayBack() throws Exception {
         build(OLDEST);
         Path old = Files.createDirectory(dir.resolve("old"));
-        try (TestVolume volume = TestVolume.createOpen(dir, PORT);
-                LockHolders programs = new LockHolders()) {
+        try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {
             Path present = volume.mountPoint();
             mountEarlier("quorum_slot_nr=0,", old);
             try {
-                String options = "file_locks=cluster,metadev_path=" + volume.meta();
+                String options = "metadev_path=" + volume.meta();
                 Programs.scoutfs(
                         "mount",
                         "--log=" + volume.log(),
@@ -391,24 +391,48 @@ class EarlierReleasesIT {
                         options,
                         volume.data().toString(),
                         present.toString());
-                programs.hold(List.of(), present.resolve("f"));
+                assertThat(Programs.run(60, List.of("flock", present + "/f", "true"))
+                                .output())
+                        .contains("No locks available");
                 saysOfLocks(present, volume.log(), "the kernel module or an earlier release leads");
-                assertThat(Programs.scoutfs("locks", present.toString())).contains("flock,local");
 
                 ProcessHandle daemon = LocalMounts.daemonOf(present);
                 Programs.Result back = Programs.run(120, List.of("env", JAVA, earlier, "restart", present.toString()));
                 assertThat(back.exitCode()).as(back.output()).isNotZero();
                 assertThat(back.output()).contains("is not restarted", "unmount and mount again");
                 assertThat(LocalMounts.daemonOf(present)).isNotNull().isEqualTo(daemon);
-                assertThat(Programs.run(60, List.of("flock", "-n", "-E", "7", present + "/f", "true"))
-                                .exitCode())
-                        .isEqualTo(7);
             } finally {
                 for (Path place : List.of(present, old)) {
                     if (LocalMounts.at(place) != null) {
                         Unmount.unmount(place, new Unmount.How(true, true), 60);
                     }
                 }
+            }
+        }
+    }
+
+    /** The kernel learns only at the mount who keeps the locks. */
+    @Test
+    void anUpgradedMountKeepsItsLocksAndIsToldToMountAgain() throws Exception {
+        build(LAST);
+        Path old = Files.createDirectory(dir.resolve("old"));
+        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, List.of(""), OPEN);
+                LockHolders programs = new LockHolders()) {
+            mountEarlier("", old);
+            try {
+                programs.hold(List.of(), old.resolve("f"));
+                Programs.scoutfs("restart", old.toString());
+
+                assertThat(Programs.run(60, List.of("flock", "-n", "-E", "7", old + "/f", "true"))
+                                .exitCode())
+                        .isEqualTo(7);
+                await().atMost(60, TimeUnit.SECONDS)
+                        .untilAsserted(() -> assertThat(Programs.observe("status"))
+                                .contains("unmount it and mount it again", ":" + old + " has local locks until"));
+                assertThat(LockListIT.problems(cluster.mountPoint(0))).noneMatch(what -> what.contains("locks"));
+            } finally {
+                programs.endAll();
+                Unmount.unmount(old, Unmount.How.CLEAN, 60);
             }
         }
     }
@@ -437,7 +461,7 @@ class EarlierReleasesIT {
                         () -> assertThat(LockListIT.problems(mountPoint)).anyMatch(what -> what.contains(reason)));
         assertThat(log).content().contains(reason);
         assertThat(Programs.scoutfs("locks", mountPoint.toString()))
-                .contains(mountPoint + "/f", ") is of the kernel module or an earlier release");
+                .contains(") is of the kernel module or an earlier release");
     }
 
     /** An earlier mount lacks the batch calls, as the kernel module does. */

@@ -66,7 +66,7 @@ class LockListIT {
 
     @Test
     void rootSeesAllAndAUserHerOwn() throws Exception {
-        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, 2, "file_locks=cluster");
+        try (TestCluster cluster = TestCluster.create(dir, PORT, 1, 2, "");
                 LockHolders programs = new LockHolders()) {
             Path a = cluster.mountPoint(0);
             Path b = cluster.mountPoint(1);
@@ -109,7 +109,7 @@ class LockListIT {
                     .allSatisfy(mount -> assertThat(mount).containsEntry("answer", "listed"));
             assertThat(Programs.observe("top", "--once", b.toString()))
                     .containsPattern("(?m)^file_lock .* setlkw .* " + waiter.pid() + " +flock");
-            assertThat(Programs.observe("status")).contains("file locks hold on all hosts");
+            assertThat(Programs.observe("status")).contains("locks on files hold on all hosts, locks on dir");
             assertThat(problems(b)).isEmpty();
             assertThat(InProcess.run("umount", b.toString()).err()).contains("is in use");
 
@@ -123,27 +123,22 @@ class LockListIT {
     }
 
     @Test
-    void localLocksAreNeverSilent() throws Exception {
-        try (TestCluster cluster = TestCluster.create(dir, PORT + 1, 1, List.of("file_locks=cluster", ""));
+    void aMountWithLocalLocksIsNamedAndWarnedOfOnceAProgramLocks() throws Exception {
+        try (TestCluster cluster = TestCluster.create(dir, PORT + 1, 1, List.of("", "file_locks=local"));
                 LockHolders programs = new LockHolders()) {
             Path asked = cluster.mountPoint(0);
             Path local = cluster.mountPoint(1);
             await().atMost(SECONDS, TimeUnit.SECONDS)
-                    .untilAsserted(() -> assertThat(problems(asked))
-                            .singleElement()
-                            .asString()
-                            .contains("another mount has local locks"));
-            assertThat(problems(local)).isEmpty();
-            assertThat(Programs.observe("status")).contains(local + ": file locks hold on this host only\n");
-
+                    .untilAsserted(() -> assertThat(Programs.observe("status"))
+                            .contains(local + ": file locks hold on this host only\n")
+                            .contains(":" + local + " has local locks until it mounts again"));
             long pid = programs.hold(ROOT, local.resolve("name-of-a-user")).pid();
-            String noticed = "(process " + pid + ") on this host only";
-            await().atMost(SECONDS, TimeUnit.SECONDS)
-                    .untilAsserted(() -> assertThat(problems(local))
-                            .singleElement()
-                            .asString()
-                            .contains(noticed));
-            assertThat(cluster.log(1)).content().contains(noticed).doesNotContain("name-of-a-user");
+            assertThat(problems(asked)).isEmpty();
+            assertThat(problems(local)).isEmpty();
+
+            Programs.succeed(SECONDS, List.of("flock", asked + "/brief", "true"));
+            assertThat(problems(asked)).singleElement().asString().contains("another mount has local locks");
+            assertThat(cluster.log(0)).content().contains("file locks do not hold against another mount");
             assertThat(locks(asked))
                     .containsPattern(pid + " +cat +root +flock,local +write +0-end +" + asked + "/name-of-a-user")
                     .containsPattern(":" + local + " \\(mount \\w+\\) has local locks");

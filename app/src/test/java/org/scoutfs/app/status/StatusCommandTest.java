@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,9 +14,13 @@ import org.scoutfs.app.facts.Stores;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.cli.command.BuildVersion;
 import org.scoutfs.cli.mounts.ClusterActivity;
+import org.scoutfs.cli.mounts.ClusterLocks;
+import org.scoutfs.cli.mounts.ClusterLocks.Answer;
+import org.scoutfs.cli.mounts.ClusterLocks.Member;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.Roster;
 import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.filelock.LockReport;
 import picocli.CommandLine;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -86,16 +92,45 @@ class StatusCommandTest {
     }
 
     @Test
-    void localFileLocksAreNoProblemUntilTheDaemonReportsOne() throws Exception {
+    void localFileLocksThatWereChosenAreNoProblem() throws Exception {
         Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
         Files.writeString(mount.resolve("file_locks"), "reach local\nlocal 1\n");
         assertThat(status().exitCode()).isZero();
         assertThat(status().out()).contains("  locks     file locks hold on this host only\n");
         assertThat(status("--json").out()).contains("{\"mountpoint\":\"/mnt/a\",\"reach\":\"local\"}");
+    }
 
-        Files.writeString(mount.resolve("troubles"), "file_locks inode 7 was locked\n");
-        assertThat(status().exitCode()).isEqualTo(1);
-        assertThat(status().out()).contains("do not hold across hosts: inode 7 was locked\n", "file_locks=cluster");
+    @Test
+    void namesTheHostsThatHaveToMountAgain() throws Exception {
+        Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
+        Files.writeString(mount.resolve("file_locks"), "reach some\nlocal 0\n");
+        assertThat(status().out()).contains("local locks were not found");
+
+        List<Member> members = List.of(
+                new Member(1, "10.0.0.1:1", Answer.LISTED, new LockReport("one", "/mnt/a", false, false, List.of())),
+                new Member(2, "10.0.0.2:1", Answer.LISTED, new LockReport("two", "/mnt/b", true, false, List.of())),
+                new Member(3, "10.0.0.3:1", Answer.UNSUPPORTED, LockReport.EMPTY));
+        Files.writeString(mount.resolve(ClusterLocks.FILE), new ClusterLocks(members, Map.of()).text());
+        assertThat(status().out())
+                .contains("All is well", " two:/mnt/b has local locks until it mounts again")
+                .contains(" 10.0.0.3 has local locks: it runs the kernel module")
+                .doesNotContain("one:/mnt/a");
+
+        Files.writeString(mount.resolve("file_locks"), "reach kernel\nlocal 1\n");
+        Files.writeString(mount.resolve("troubles"), "file_locks the kernel keeps them\n");
+        assertThat(status().exitCode()).isOne();
+        assertThat(status().out()).contains("the kernel keeps them\n         unmount it and mount it again", "two:");
+    }
+
+    @Test
+    void saysToMoveTheLeadWhileTheModuleHasIt() throws Exception {
+        Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
+        Files.writeString(mount.resolve("file_locks"), "reach old_leader\nlocal 0\n");
+        Files.writeString(mount.resolve("troubles"), "file_locks_refused the module leads\n");
+
+        assertThat(status().out())
+                .containsPattern("(?m)^warning .*file locks.*\n +let a host with this release lead")
+                .doesNotContain("file_locks=cluster");
     }
 
     @Test

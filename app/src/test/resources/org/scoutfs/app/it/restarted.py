@@ -185,7 +185,7 @@ def overwrite_without_commit(fd):
 def crashes():
     held_through(kill)
 
-    # None of these leaves a change to lose, and no close costs a request.
+    # None of these leaves a change to lose.
     overwritten = create("overwritten")
     os.close(create("released"))
     with open(meta + ".staged", "wb") as file:
@@ -194,7 +194,6 @@ def crashes():
     commit()
     overwrite_without_commit(overwritten)
     os.close(os.open("overwritten", os.O_WRONLY))
-    assert fact("counters/fuse_op_flush") == "0"
     succeed("release", "-V", version, mount + "/released")
     succeed("stage", "-V", version, meta + ".staged", mount + "/released")
     succeed("usage", mount)

@@ -43,6 +43,16 @@ public record ClusterLocks(List<Member> members, Map<Long, String> paths) {
         public Member with(LockReport other) {
             return new Member(rid, address, answer, other);
         }
+
+        /** The name of its host, or else its IP address; users' text. */
+        public String host() {
+            return report.host().isEmpty() ? address.replaceFirst(":\\d+$", "") : report.host();
+        }
+
+        /** Its host, with its mount point if that is known; users' text. */
+        public String name() {
+            return host() + (report.mountPoint().isEmpty() ? "" : ":" + report.mountPoint());
+        }
     }
 
     public static Set<Long> inodes(List<Member> members) {

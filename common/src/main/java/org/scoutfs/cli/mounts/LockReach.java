@@ -31,13 +31,25 @@ public record LockReach(String mountPoint, String reach, boolean local, String d
                 lines.getOrDefault("device", ""));
     }
 
-    /** For people; empty if it is not known, or the volume has no other mount and none was asked for. */
+    /** Whether locks do not hold against some mounts, and the administrator has not chosen that for this one. */
+    public boolean missesMounts() {
+        return reach.equals("some") || needsNewMount();
+    }
+
+    /** Whether its locks can hold across hosts only after it is unmounted and mounted again. */
+    public boolean needsNewMount() {
+        return reach.equals("kernel");
+    }
+
+    /** For people; empty if it is not known, or the locks are local and the volume has no other mount. */
     public String words() {
         return switch (reach) {
-            case "all" -> local ? "" : "file locks hold on all hosts";
-            case "some" -> "file locks hold only among the mounts with file_locks=cluster";
+            // The kernel never passes the locks of directories on.
+            case "all" -> local ? "" : "locks on files hold on all hosts, locks on directories on one host only";
+            case "some" -> "locks on files do not hold against all mounts, locks on directories hold on one host only";
             case "local" -> "file locks hold on this host only";
-            case "old_leader" -> "file locks hold on this host only: the kernel module or an earlier release leads";
+            case "kernel" -> "file locks hold on this host only until it unmounts and mounts again";
+            case "old_leader" -> "file locks are refused: the kernel module or an earlier release leads";
             default -> "";
         };
     }

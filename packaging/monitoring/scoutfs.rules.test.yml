@@ -139,6 +139,10 @@ tests:
         values: 3x10 2x10
       - series: 'scoutfs_mount_trouble{trouble="file_locks", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
+      - series: 'scoutfs_mount_trouble{trouble="waits_refused", mountpoint="/mnt/a", instance="a:1"}'
+        values: 0x10 1x10
+      - series: 'scoutfs_volume_open_unaccepted{fsid="1", instance="a:1"}'
+        values: 0x10 1x10
       - series: 'scoutfs_mount_trouble{trouble="file_locks_refused", mountpoint="/mnt/a", instance="a:1"}'
         values: 0x10 1x10
       - series: 'scoutfs_quorum_failed{fsid="1", mountpoint="/mnt/a", instance="a:1"}'
@@ -176,16 +180,34 @@ tests:
           - exp_labels: {severity: warning, trouble: file_locks, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: file locks do not hold across hosts"
-              description: "Give the mounts of this release file_locks=cluster, or file_locks=local to accept it. The kernel module refuses both, and keeps its locks local. 'scoutfs locks' names the mounts."
+              description: "On the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this release and without file_locks=local. Until then, do not let programs there share locked files with other hosts."
+      - alertname: ScoutfsWaitsRefused
+        eval_time: 50s
+      - alertname: ScoutfsWaitsRefused
+        eval_time: 60s
+        exp_alerts:
+          - exp_labels: {severity: warning, trouble: waits_refused, mountpoint: /mnt/a, instance: "a:1"}
+            exp_annotations:
+              summary: "/mnt/a on a:1: programs got input/output errors in the last hour, because too many calls waited for the archive"
+              description: "Repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read them, and run 'scoutfs archive status -p MOUNT' to see why the archive is slow."
+      - alertname: ScoutfsVolumeOpen
+        eval_time: 50s
+      - alertname: ScoutfsVolumeOpen
+        eval_time: 60s
+        exp_alerts:
+          - exp_labels: {severity: warning, fsid: "1"}
+            exp_annotations:
+              summary: "Volume 1: the volume is open: whoever reaches its ports, also a local user, can destroy it"
+              description: "Unmount it everywhere and run 'scoutfs secure on META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
       - alertname: ScoutfsFileLocksRefused
         eval_time: 50s
       - alertname: ScoutfsFileLocksRefused
         eval_time: 60s
         exp_alerts:
-          - exp_labels: {severity: critical, trouble: file_locks_refused, mountpoint: /mnt/a, instance: "a:1"}
+          - exp_labels: {severity: warning, trouble: file_locks_refused, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
-              summary: "/mnt/a on a:1: programs on two hosts hold conflicting file locks"
-              description: "'scoutfs locks' names the files and the programs: stop one program, and check the file."
+              summary: "/mnt/a on a:1: programs get no file locks"
+              description: "Let a host with this release lead: unmount the leader, and give most quorum slots to such hosts. If programs on different hosts never lock the same files, mount with file_locks=local instead."
       - alertname: ScoutfsQuorumLeft
         eval_time: 50s
       - alertname: ScoutfsQuorumLeft

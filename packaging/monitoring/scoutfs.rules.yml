@@ -96,6 +96,14 @@ groups:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: the daemon has died in the last ten minutes, and a new one serves the mount"
           description: "Read the mount's log, and the kernel's for a lack of memory."
 
+      - alert: ScoutfsWaitsRefused
+        expr: scoutfs_mount_trouble{trouble="waits_refused"} == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs got input/output errors in the last hour, because too many calls waited for the archive"
+          description: "Repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read them, and run 'scoutfs archive status -p MOUNT' to see why the archive is slow."
+
       - alert: ScoutfsLostChanges
         expr: scoutfs_mount_trouble{trouble="lost_changes"} == 1
         labels:
@@ -166,6 +174,14 @@ groups:
           summary: "Volume {{ $labels.fsid }}: not all quorum slots are mounted: a host has died or has unmounted (only {{ $value }})"
           description: "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with half of them missing everything waits."
 
+      - alert: ScoutfsVolumeOpen
+        expr: max by (fsid) (scoutfs_volume_open_unaccepted) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "Volume {{ $labels.fsid }}: the volume is open: whoever reaches its ports, also a local user, can destroy it"
+          description: "Unmount it everywhere and run 'scoutfs secure on META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
+
       - alert: ScoutfsHostNotHeard
         expr: scoutfs_stall_seconds{kind="contact"}
         labels:
@@ -185,10 +201,10 @@ groups:
       - alert: ScoutfsFileLocksRefused
         expr: scoutfs_mount_trouble{trouble="file_locks_refused"} == 1
         labels:
-          severity: critical
+          severity: warning
         annotations:
-          summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs on two hosts hold conflicting file locks"
-          description: "'scoutfs locks' names the files and the programs: stop one program, and check the file."
+          summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs get no file locks"
+          description: "Let a host with this release lead: unmount the leader, and give most quorum slots to such hosts. If programs on different hosts never lock the same files, mount with file_locks=local instead."
 
       - alert: ScoutfsFileLocksLocal
         expr: scoutfs_mount_trouble{trouble="file_locks"} == 1
@@ -196,7 +212,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: file locks do not hold across hosts"
-          description: "Give the mounts of this release file_locks=cluster, or file_locks=local to accept it. The kernel module refuses both, and keeps its locks local. 'scoutfs locks' names the mounts."
+          description: "On the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this release and without file_locks=local. Until then, do not let programs there share locked files with other hosts."
 
       - alert: ScoutfsNoLeader
         expr: scoutfs_leader_connected == 0 or scoutfs_stall_seconds{kind="majority"}

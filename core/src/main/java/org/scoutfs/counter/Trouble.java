@@ -29,6 +29,8 @@ public enum Trouble {
     FILE_LOCKS_REFUSED,
     /** Programs have waited in vain for an archive agent to make room on the data device, and get ENOSPC. */
     NO_SPACE,
+    /** Programs got errors lately, because too many calls waited for the archive. */
+    WAITS_REFUSED,
 
     /** This mount and the leader have different data devices, so one of the two has a clone. */
     DATA_DEVICE_DIFFERS;

@@ -66,6 +66,8 @@ public final class ControlDirectory implements AutoCloseable {
         String place = NameText.of(mountPoint);
         StallWatch stalls = new StallWatch(mount, fuse == null ? List::of : fuse::waits, host);
         control.ends.addFirst(stalls::close);
+        RefusedWaits refusals = new RefusedWaits(mount.counters(), host.clock());
+        control.ends.addFirst(host.threads().virtual("refused-waits", refusals::run)::interrupt);
         Map<String, ControlNode> activity =
                 new HashMap<>(fuse == null ? Map.of() : new ActivityFiles(mount, fuse, host).files());
         if (fuse != null) {

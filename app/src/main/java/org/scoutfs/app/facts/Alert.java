@@ -192,6 +192,12 @@ public enum Alert {
             "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with"
                     + " half of them missing everything waits",
             "If the missing host led, another one leads since."),
+    VOLUME_OPEN(
+            Severity.WARNING,
+            "the volume is open: whoever reaches its ports, also a local user, can destroy it",
+            "unmount it everywhere and run 'scoutfs secure on {META}'. If the kernel module has to mount it, see"
+                    + " access.md and run 'scoutfs secure accept-open -p MOUNT'",
+            "The alert does not come for a volume that was made with 'scoutfs mkfs --open'."),
     HOST_NOT_HEARD(
             Severity.WARNING,
             "a host is not heard",
@@ -253,6 +259,12 @@ public enum Alert {
             "{operations wait} for contents from the archive",
             "{}run 'scoutfs archive status -p MOUNT', and check that an archive agent runs on this host",
             "The alert comes when no program got any contents for half an hour."),
+    WAITS_REFUSED(
+            Severity.WARNING,
+            "programs got input/output errors in the last hour, because too many calls waited for the archive",
+            "repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read"
+                    + " them, and run 'scoutfs archive status -p MOUNT' to see why the archive is slow",
+            "The mount's log names the limit. The alert ends an hour after the last such error."),
     ARCHIVE_STOPPED(
             Severity.WARNING,
             "no agent archives into this store",

@@ -18,6 +18,7 @@ import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.mounts.LockReach;
 import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.cli.mounts.OpenVolumeAcceptance;
 import org.scoutfs.cli.system.HostName;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.error.Counted;
@@ -125,6 +126,13 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 mount.volume(),
                 archives.stream().anyMatch(archive -> archive.fsid().equals(fsid) && archive.makesRoom()),
                 found));
+        volumes.forEach((fsid, mount) -> {
+            if (OpenVolumeAcceptance.of(mount) == OpenVolumeAcceptance.OPEN) {
+                found.add(Alert.VOLUME_OPEN
+                        .problem("volume " + fsid, "", ShownText.asArgument(mount.metaDevice()))
+                        .forMount(mount.mountPoint()));
+            }
+        });
         for (ArchiveFigures archive : archives) {
             if (!archive.obstacle().isEmpty()) {
                 found.add(Alert.NO_ROOM.problem("volume " + archive.fsid(), "").withPrivateReason(archive.obstacle()));
@@ -216,7 +224,10 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         }
     }
 
-    /** A wait for the archive is called normal only if the mount has no urgent problem among those {@code found}. */
+    /**
+     * A wait for the archive is called normal only if the mount has no urgent problem among those {@code found}, and
+     * has refused no wait lately.
+     */
     private static Problem offlineWaits(MountFacts mount, long count, List<Problem> found) {
         String where = mount.mountPoint();
         String waits = Counted.of(count, "operation waits", "operations wait");
@@ -224,6 +235,9 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             return Alert.OFFLINE_WAITS
                     .problem(where, "nothing can be staged while the metadata device is full", waits)
                     .withAdvice(true, Alert.METADATA_FULL.problem().advice);
+        }
+        if (mount.files().lines("troubles").containsKey(Trouble.WAITS_REFUSED.word())) {
+            return Alert.OFFLINE_WAITS.problem(where, "", waits, "");
         }
         String first = found.stream().anyMatch(problem -> problem.urgent && problem.where.equals(where))
                 ? "solve the urgent problems of this mount first"
@@ -255,6 +269,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                         .problem(where, "")
                         .withPrivateReason(reason)
                         .withAdvice(true, Alert.NO_ROOM.problem(where, "").advice());
+            case WAITS_REFUSED -> Alert.WAITS_REFUSED.problem(where, reason).forMount(where);
             case FORCED_DOWN -> Alert.MOUNT_FORCED_DOWN.problem(where, reason);
         };
     }

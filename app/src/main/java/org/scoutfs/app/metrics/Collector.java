@@ -20,6 +20,7 @@ import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.cli.mounts.OpenVolumeAcceptance;
 import org.scoutfs.format.VolumeLayout;
 
 /** Looks at all mounts of this host. All threads. */
@@ -51,7 +52,7 @@ final class Collector {
     }
 
     Collector(Path run, Stores stores) {
-        this.host = new MountReader(run, List.of(), TIMEOUT_MS);
+        this.host = MountReader.withRosters(run, TIMEOUT_MS);
         this.stores = stores;
     }
 
@@ -72,6 +73,10 @@ final class Collector {
                 Labels labels = Labels.NONE.with("fsid", mount.fsid());
                 OF_VOLUME.forEach((metric, source) ->
                         samples.addKnown(metric, labels, mount.volume().get(source.name), source.unit));
+                OpenVolumeAcceptance security = OpenVolumeAcceptance.of(mount);
+                if (security != OpenVolumeAcceptance.UNKNOWN) {
+                    samples.add(Metric.VOLUME_OPEN, labels, security == OpenVolumeAcceptance.OPEN);
+                }
             }
         }
         Stores.Poll poll = stores.read(mounts);

@@ -132,6 +132,7 @@ public enum Metric {
             "volume_stores_less_protected",
             "Stores whose buckets protect their versions less than at an earlier test."),
     VOLUME_MOUNTS(Type.GAUGE, "volume_mounts", "Mounts of the volume on all hosts."),
+    VOLUME_OPEN(Type.GAUGE, "volume_open_unaccepted", "1 if the volume is not secure, and nobody has accepted that."),
     QUORUM_SLOTS(Type.GAUGE, "quorum_slots", "Quorum slots that the volume has."),
     QUORUM_MEMBERS(Type.GAUGE, "quorum_members", "Quorum slots that are mounted."),
     MERGE_PENDING(Type.GAUGE, "log_merge_pending_trees", "Finished logs that are still to be merged."),

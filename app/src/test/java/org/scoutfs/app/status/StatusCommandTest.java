@@ -2,6 +2,7 @@ package org.scoutfs.app.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.Roster;
 import org.scoutfs.cli.mounts.Stall;
 import org.scoutfs.filelock.LockReport;
+import org.scoutfs.format.QuorumConfig;
 import picocli.CommandLine;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -131,6 +133,42 @@ class StatusCommandTest {
         assertThat(status().out())
                 .containsPattern("(?m)^warning .*file locks.*\n +let a host with this release lead")
                 .doesNotContain("file_locks=cluster");
+    }
+
+    @Test
+    void refusedWaitsAreNeitherWellNorNormal() throws Exception {
+        Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
+        Files.writeString(mount.resolve("troubles"), "waits_refused 3 calls have failed\n");
+        assertThat(status().exitCode()).isOne();
+        assertThat(status().out()).contains("waited for the archive: 3 calls have failed", "archive status -p /mnt/a");
+
+        Files.writeString(mount.resolve("figures"), "data_waiting 9\n");
+        assertThat(status().out()).contains("9 operations wait").doesNotContain("normal");
+    }
+
+    @Test
+    void anOpenVolumeIsReportedUntilItIsSecureOrAccepted() throws Exception {
+        Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
+        Files.createDirectory(mount.resolve("mount_options"));
+        Files.writeString(mount.resolve("mount_options/metadev_path"), "/dev/meta\n");
+        String metric = "scoutfs_volume_open_unaccepted{fsid=\"0123456789abcdef\"} ";
+
+        writeRoster(mount, false, false);
+        assertThat(status().exitCode()).isOne();
+        assertThat(status().out()).contains("the volume is open", "secure on /dev/meta'", "accept-open -p /mnt/a'");
+        assertThat(InProcess.run("metrics", "--mounts", run.toString()).out()).contains(metric + "1");
+
+        for (boolean secure : List.of(true, false)) {
+            writeRoster(mount, secure, !secure);
+            assertThat(status().out()).contains("All is well");
+            assertThat(InProcess.run("metrics", "--mounts", run.toString()).out())
+                    .contains(metric + "0");
+        }
+    }
+
+    private static void writeRoster(Path mount, boolean secure, boolean accepted) throws IOException {
+        Roster roster = new Roster(0x0123456789abcdefL, QuorumConfig.EMPTY, Map.of(), Map.of(), null, secure, accepted);
+        Files.writeString(mount.resolve(Roster.FILE), roster.text());
     }
 
     @Test

@@ -6,6 +6,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
@@ -14,10 +15,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/fsuid.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/xattr.h>
 #include <time.h>
@@ -268,39 +272,72 @@ static void handle(const char *path)
 	printf("%lu %d %u\n", s.st_ino, h->handle_type, h->handle_bytes);
 }
 
-static struct { const char *path; long offset; long length; long got, refused, other; pthread_mutex_t lock; } crowd = {.lock = PTHREAD_MUTEX_INITIALIZER};
+static struct { const char *path, *how; int fd; volatile char *map; aio_context_t aio; long got, refused, other; } crowd;
 
-static void *one_of_crowd(void *unused)
+/* The pattern of the command check has this byte at the beginning of a block. */
+static char first_of_block(long block) { return (char)(block * 4096 * 31 + block + 5); }
+
+static long read_in_background(long offset, char *byte)
 {
-	char *space = malloc(crowd.length);
-	int fd = open(crowd.path, O_RDONLY);
-	ssize_t r = pread(fd, space, crowd.length, crowd.offset);
-	int e = errno;
-	(void)unused;
-	close(fd);
-	free(space);
-	pthread_mutex_lock(&crowd.lock);
-	if (r == crowd.length) crowd.got++; else if (r < 0 && e == EIO) crowd.refused++; else crowd.other++;
-	pthread_mutex_unlock(&crowd.lock);
+	char *page = aligned_alloc(4096, 4096);
+	struct iocb call = {.aio_fildes = crowd.fd, .aio_buf = (uintptr_t)page, .aio_nbytes = 4096, .aio_offset = offset}, *calls = &call;
+	struct io_event done;
+	call.aio_data = (uintptr_t)page;
+	if (syscall(SYS_io_submit, crowd.aio, 1, &calls) != 1 || syscall(SYS_io_getevents, crowd.aio, 1, 1, &done, NULL) != 1) return -1;
+	/* It may be the read of another thread. */
+	*byte = *(char *)(uintptr_t)done.data;
+	errno = -done.res;
+	return done.res == 4096 ? 1 : -1;
+}
+
+static void *one_of_crowd(void *number)
+{
+	long block = !strcmp(crowd.how, "map") ? (long)number : 0, r = 1;
+	char byte = 0;
+	if (!strcmp(crowd.how, "map")) {
+		/* The kernel asks for this page in the background, as for the only page of a small file. */
+		posix_fadvise(crowd.fd, block * 4096, 4096, POSIX_FADV_WILLNEED);
+		byte = crowd.map[block * 4096];
+	} else if (!strcmp(crowd.how, "aio")) r = read_in_background(0, &byte);
+	else if (!strcmp(crowd.how, "append")) {
+		int fd = open(crowd.path, O_RDWR | O_APPEND);
+		r = fd < 0 ? -1 : pread(fd, &byte, 1, 0);
+		if (fd >= 0) close(fd);
+	} else r = pread(crowd.fd, &byte, 1, 0);
+	__atomic_add_fetch(r == 1 && byte == first_of_block(block) ? &crowd.got : r < 0 && errno == EIO ? &crowd.refused : &crowd.other, 1, __ATOMIC_RELAXED);
 	return NULL;
 }
 
-/* So many threads on one processor read the same bytes. Prints how many got them, EIO, and something else. */
-static void read_together(const char *path, int count, long offset, long length)
+/*
+ * So many threads of a user on one processor read a file with the pattern of seed 5: by "read", "aio", after an open to
+ * "append", or each its own page of a "map". Prints how many got the right byte, EIO, and something else.
+ */
+static void read_together(const char *path, long count, const char *how, int uid)
 {
 	pthread_t *threads = calloc(count, sizeof *threads);
 	pthread_attr_t small;
 	cpu_set_t one;
+	struct rlimit files;
 	CPU_ZERO(&one);
 	CPU_SET(0, &one);
 	sched_setaffinity(0, sizeof one, &one);
+	getrlimit(RLIMIT_NOFILE, &files);
+	files.rlim_cur = files.rlim_max;
+	setrlimit(RLIMIT_NOFILE, &files);
 	pthread_attr_init(&small);
 	pthread_attr_setstacksize(&small, 65536);
-	crowd.path = path; crowd.offset = offset; crowd.length = length;
+	pthread_attr_setguardsize(&small, 0);
+	crowd.path = path; crowd.how = how;
 	crowd.got = crowd.refused = crowd.other = 0;
-	for (int i = 0; i < count; i++)
-		if (pthread_create(&threads[i], &small, one_of_crowd, NULL)) { printf("no thread %d\n", i); return; }
-	for (int i = 0; i < count; i++) pthread_join(threads[i], NULL);
+	crowd.fd = open(path, strcmp(how, "aio") ? O_RDONLY : O_RDONLY | O_DIRECT);
+	if (!strcmp(how, "map")) crowd.map = mmap(NULL, count * 4096, PROT_READ, MAP_SHARED, crowd.fd, 0);
+	if (!strcmp(how, "map")) madvise((void *)crowd.map, count * 4096, MADV_RANDOM);
+	if (!strcmp(how, "aio")) syscall(SYS_io_setup, count, &crowd.aio);
+	/* The kernel names this user in its requests, and counts the threads as root's. */
+	if (uid) setfsuid(uid);
+	for (long i = 0; i < count; i++)
+		if (pthread_create(&threads[i], &small, one_of_crowd, (void *)i)) { printf("no thread %ld\n", i); return; }
+	for (long i = 0; i < count; i++) pthread_join(threads[i], NULL);
 	free(threads);
 	printf("%ld %ld %ld\n", crowd.got, crowd.refused, crowd.other);
 }
@@ -409,7 +446,7 @@ static int run(void)
 	else if (!strcmp(c, "data")) data(arg[1], n(2), n(3), n(4));
 	else if (!strcmp(c, "hammer")) hammer(arg[1], n(2), n(3));
 	else if (!strcmp(c, "watch")) watch(arg[1], n(2), n(3));
-	else if (!strcmp(c, "together")) read_together(arg[1], n(2), n(3), n(4));
+	else if (!strcmp(c, "together")) read_together(arg[1], n(2), arg[3], n(4));
 	else if (!strcmp(c, "advise")) result(posix_fadvise(n(1), n(2), n(3), POSIX_FADV_WILLNEED));
 	else if (!strcmp(c, "pid")) printf("%d\n", getpid());
 	else if (!strcmp(c, "exit")) return 1;

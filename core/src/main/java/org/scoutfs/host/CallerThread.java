@@ -107,7 +107,7 @@ public interface CallerThread {
      * @param cancel ends the wait by resuming with EINTR, unless it has ended; may be called by any thread at any time;
      *     does not wait
      * @return null: this work has to wait on its thread
-     * @throws FsException there is no room for more work to be put aside
+     * @throws FsException EIO if there is no room for more work to wait; another error if this work is not to wait
      */
     default @Nullable Place onPark(Runnable cancel) throws FsException {
         return null;

@@ -24,7 +24,7 @@ import org.scoutfs.libc.NameText;
 @SuppressWarnings("EnumOrdinal") // the order is the format
 public final class Ledger {
     /** A release takes over from this version and from all before it. */
-    public static final long VERSION = 3;
+    public static final long VERSION = 4;
 
     /** Of an exclusive mount that answers OPEN. */
     public static final long VERSION_OPEN = 2;
@@ -32,13 +32,17 @@ public final class Ledger {
     /** Of a mount whose daemon keeps the file locks. */
     public static final long VERSION_FILE_LOCKS = 3;
 
+    /** Of a mount on which a queue of io_uring has grown. */
+    public static final long VERSION_RING_BANKS = 4;
+
     /** Of a new ledger, so that earlier releases can take over. */
     private static final long FIRST_VERSION = 1;
 
     /** The largest page of any machine. */
     public static final int ALIGNMENT = 64 << 10;
 
-    static final long AREA_BYTES = 1L << 40;
+    public static final long AREA_BYTES = 1L << 40;
+
     static final long BYTES = 16 * AREA_BYTES;
 
     /** "SCOUTLDG". */
@@ -109,7 +113,8 @@ public final class Ledger {
         REQUESTS,
         RINGS,
         NOTIFICATIONS,
-        FILE_LOCKS;
+        FILE_LOCKS,
+        RING_BANKS;
 
         long offset() {
             return (ordinal() + 1) * AREA_BYTES;
@@ -214,9 +219,9 @@ public final class Ledger {
         return new Records(memory, area.offset(), recordBytes);
     }
 
-    /** An area in one piece; see {@link LedgerMemory#map}. */
-    public MemorySegment map(Area area, long bytes, long address) {
-        return memory.map(area.offset(), bytes, address);
+    /** A part of an area; see {@link LedgerMemory#map}. */
+    public MemorySegment map(Area area, long offset, long bytes, long address) {
+        return memory.map(area.offset() + offset, bytes, address);
     }
 
     /** Makes whole pages of what {@link #map} has returned zeros again, which take no memory. */

@@ -19,6 +19,7 @@ import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.fuse.protocol.Wire.InitIn;
 import org.scoutfs.fuse.protocol.Wire.InitOut;
 import org.scoutfs.fuse.transport.DeviceChannel;
+import org.scoutfs.fuse.transport.BackgroundRoom;
 import org.scoutfs.fuse.transport.RingMemory;
 import org.scoutfs.fuse.transport.RingSupport;
 import org.scoutfs.ledger.Ledger;
@@ -243,8 +244,9 @@ record Negotiated(
         reply.put32(InitOut.FLAGS, (int) flags);
         reply.put32(InitOut.FLAGS2, (int) (flags >>> 32));
         int background = options.maxBackground();
+        int congested = BackgroundRoom.congestionThreshold(background);
         reply.body().set(JAVA_SHORT, InitOut.MAX_BACKGROUND, (short) background);
-        reply.body().set(JAVA_SHORT, InitOut.CONGESTION_THRESHOLD, (short) Math.max(1, background * 3 / 4));
+        reply.body().set(JAVA_SHORT, InitOut.CONGESTION_THRESHOLD, (short) congested);
         reply.put32(InitOut.MAX_WRITE, maxWriteBytes);
         reply.put32(InitOut.TIME_GRAN, 1);
         reply.body().set(JAVA_SHORT, InitOut.MAX_PAGES, (short) maxPages);

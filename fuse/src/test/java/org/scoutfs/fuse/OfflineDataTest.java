@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.OpenFile;
-import org.scoutfs.fuse.transport.ParkedRequests;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.SimpleCredentials;
 
@@ -112,18 +111,27 @@ class OfflineDataTest {
         assertThat(m.a.fuse.waitingCount()).isZero();
     }
 
+    /** The kernel would hand the EINTR to a program that has no handler, or one with SA_RESTART. */
     @Test
-    void someEntriesAreKeptForOthers() throws Exception {
+    void aReaderThatIsStoppedAndContinuedGoesOnWaiting() throws Exception {
         OpenFile file = offline("f");
-        Client crowd = m.client();
-        int most = transport == Transport.DEVICE ? 500 : ParkedRequests.MAX_OF_QUEUE;
-        CompletableFuture<String> result = crowd.later("together", m.a.path("f"), 500, 0, BLOCK);
-        await().until(() -> m.a.fuse.waitingCount() == most
-                && (transport == Transport.DEVICE || m.a.count("fuse_parked_refused") >= 500 - most));
-        Client other = m.client();
-        assertThat(other.number("put", m.a.path("g"), "hello")).isEqualTo(5);
+        Client stopped = m.client();
+        CompletableFuture<String> reader = read(stopped, m.a.path("f"), 0, 0, BLOCK);
+        Client ended = m.client();
+        CompletableFuture<String> interrupted = read(ended, m.a.path("f"), 0, BLOCK, BLOCK);
+        awaitWaiting(new Waiting(file.ino(), 0, READ), new Waiting(file.ino(), 1, READ));
+        for (Client client : List.of(stopped, ended)) {
+            client.signal("STOP");
+        }
+        await().until(() -> m.a.count("fuse_op_interrupt") == 2);
+        for (Client client : List.of(stopped, ended)) {
+            client.signal("CONT");
+        }
+        // The kernel does not report a second signal.
+        ended.signal("USR1");
+        assertThat(answer(interrupted)).isEqualTo("-4");
         m.a.stage(file, 0, 16 * BLOCK, 5);
-        assertThat(answer(result)).isEqualTo(most + " " + (500 - most) + " 0");
+        assertThat(answer(reader)).isEqualTo("4096");
     }
 
     @Test
@@ -197,6 +205,7 @@ class OfflineDataTest {
         // Who asked for it does not hear when it has come.
         await().until(() -> m.a.count("fuse_readahead_offline") > 0);
         awaitWaiting();
+        assertThat(m.a.count("data_wait_refused")).isZero();
     }
 
     @Test

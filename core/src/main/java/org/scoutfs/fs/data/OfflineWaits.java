@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -33,14 +32,8 @@ final class OfflineWaits {
     static final int WRITE = 2;
     static final int CHANGE_SIZE = 4;
 
-    /** Operations that may wait at once: some megabytes. */
+    /** Operations that may wait at once: some megabytes. NFS clients get half of it, and FUSE asks for no more. */
     private static final int MOST = 65_536;
-
-    /**
-     * Large writes soon use up the room for work that is put aside. So many more may wait for space on their threads,
-     * which leaves enough threads to the agent.
-     */
-    private static final int MAX_BLOCKED = 512;
 
     private static final System.Logger LOG = System.getLogger("org.scoutfs.fs.data");
 
@@ -92,8 +85,6 @@ final class OfflineWaits {
     private final Counter refused;
     private final LongSupplier nanoTime;
     private final int most;
-    private final boolean forSpace;
-    private final AtomicInteger blocked = new AtomicInteger();
     private long ids;
     private boolean ended;
     private boolean refusalLogged;
@@ -113,7 +104,6 @@ final class OfflineWaits {
         this.refused = counters.get(forSpace ? "space_wait_refused" : "data_wait_refused");
         this.retries = counters.get(forSpace ? "space_wait_retry" : "data_wait_retry");
         this.most = most;
-        this.forSpace = forSpace;
         counters.gauge(forSpace ? "space_waiting" : "data_waiting", this::count);
     }
 
@@ -138,7 +128,7 @@ final class OfflineWaits {
     /** Under the lock. */
     private void expire() {
         if (retried.size() != 0) {
-            retried.expire(nanoTime.getAsLong(), most, this::remove);
+            retried.expire(nanoTime.getAsLong(), most / 2, this::remove);
         }
     }
 
@@ -200,20 +190,15 @@ final class OfflineWaits {
         try {
             place = CallerThread.park(() -> cancel(waiter));
         } catch (FsException e) {
-            if (!forSpace || e.errno() != Errno.EIO || blocked.get() >= MAX_BLOCKED) {
-                finish(waiter, 0);
+            finish(waiter, 0);
+            // Readahead is turned away with another error, and no program notices that.
+            if (e.errno() == Errno.EIO) {
                 refused.increment();
-                throw e;
             }
-            place = null;
+            throw e;
         }
         if (place == null) {
-            blocked.incrementAndGet();
-            try {
-                block(waiter);
-            } finally {
-                blocked.decrementAndGet();
-            }
+            block(waiter);
             return;
         }
         boolean over;

@@ -24,6 +24,12 @@ public final class CallerState {
             1L << 2 | 1L << 3 | 1L << 4 | 1L << 5 | 1L << 6 | 1L << 7 | 1L << 10 | 1L << 23 | 1L << 24 | 1L << 30;
 
     /**
+     * Signals after which a program expects to go on as before: CHLD, CONT, STOP, TSTP, TTIN, TTOU, URG, the two of
+     * profilers, WINCH, and the one by which the C library changes the ids of all threads.
+     */
+    private static final long HARMLESS = 0x7fL << 16 | 0x7L << 25 | 1L << 32;
+
+    /**
      * System calls that begin anew when the kernel is told ESTALE for any name on their path, by number. Those that
      * make a name are not among them: they take the answer for that name as final.
      */
@@ -85,6 +91,33 @@ public final class CallerState {
         } catch (IOException | NumberFormatException e) {
             return false;
         }
+    }
+
+    /** Whether a signal is pending for the thread that is not {@link #HARMLESS}; true if that cannot be seen. */
+    public boolean mayHaveEndingSignal(int tid) {
+        try {
+            return hasEndingSignal(files.read(tid, "status"));
+        } catch (IOException | NumberFormatException e) {
+            return true;
+        }
+    }
+
+    /**
+     * Whether the thread is known to have such a signal, and was woken by a signal before: a thread that runs, or
+     * sleeps until any signal, is only about to handle it or leaves it to another.
+     */
+    public boolean sleepsWithEndingSignal(int tid) {
+        try {
+            String status = files.read(tid, "status");
+            return status.contains("\nState:\tD") && hasEndingSignal(status);
+        } catch (IOException | NumberFormatException e) {
+            return false;
+        }
+    }
+
+    private static boolean hasEndingSignal(String status) {
+        long pending = signals(status, "SigPnd:") | signals(status, "ShdPnd:");
+        return (pending & ~signals(status, "SigBlk:") & ~HARMLESS) != 0;
     }
 
     /** Bit n - 1 for signal n. */

@@ -15,7 +15,7 @@ import org.scoutfs.device.DeviceNumber;
  *     user
  */
 public record FuseConnection(DeviceNumber device, long inode) {
-    private static final Path ALL = Path.of("/sys/fs/fuse/connections");
+    static final Path ALL = Path.of("/sys/fs/fuse/connections");
 
     /** Of a file system that is mounted now. */
     public static FuseConnection of(MountTable.Entry entry) {

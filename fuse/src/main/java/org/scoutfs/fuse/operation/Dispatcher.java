@@ -4,11 +4,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.caller.CallerKind;
+import org.scoutfs.fuse.mount.ConnectionLimits;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Request;
@@ -63,6 +65,9 @@ public final class Dispatcher implements RequestHandler {
         this.inputOutputErrors = new InputOutputErrors(clock, allCounters);
         this.callers = new Callers(clock);
         this.parked = parked;
+        if (!device.isEmpty()) {
+            parked.background().adjustThrough(new ConnectionLimits(DeviceNumber.parse(device)));
+        }
         this.lifecycle = lifecycle;
         this.table = new RequestTable(session, lifecycle, device, allCounters);
         this.malformed = allCounters.get("fuse_malformed_requests");
@@ -200,6 +205,7 @@ public final class Dispatcher implements RequestHandler {
         // A buffered write has its data in the kernel's pages already; others have to see that it is under way.
         if (x.inFlight().type().anew() != RequestKind.Anew.BY_DAEMON
                 || x.inFlight().is(InFlight.Kind.BUFFERED_WRITE)) {
+            parked.beginOnReader(x);
             return null;
         }
         Parked place = parked.begin(x, cancel);
@@ -253,6 +259,7 @@ public final class Dispatcher implements RequestHandler {
             }
             return EIO;
         } finally {
+            parked.executed(x);
             OpenFile borrowed = x.takeBorrowed();
             if (borrowed != null) {
                 session.vfs.release(borrowed);

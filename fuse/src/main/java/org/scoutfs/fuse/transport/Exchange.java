@@ -71,6 +71,9 @@ public final class Exchange {
     /** Where it is being put aside. */
     private @Nullable Parked parking;
 
+    /** The current request is counted among those that wait on their readers. Only its reader uses this. */
+    boolean keepsReader;
+
     Exchange(int index, Port port, ProcessFiles processes) {
         this.caller = new CallerCredentials(processes);
         this.index = index;

@@ -6,13 +6,15 @@ import org.scoutfs.fuse.caller.CallerState;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostThreads;
+import org.scoutfs.host.WaitCause;
 import org.scoutfs.vfs.Vfs;
 
 /**
  * Signals for callers whose request is in flight. A caller sleeps until it is answered, also one that is being killed.
  *
- * <p>A wait for offline data ends with any signal, as a wait for a tape would. Everything else is answered early only
- * if the caller will not see the answer, because it is being killed: no other file system interrupts a mkdir.
+ * <p>A wait for offline data ends with a signal that asks the caller to end ({@link #endsWait}). Everything else is
+ * answered early only if the caller will not see the answer, because it is being killed: no other file system interrupts
+ * a mkdir.
  *
  * <p>The kernel tells of the first signal alone, which may be followed by a kill, and over io_uring not even of that if
  * it came before the request: so callers are looked after as long as they wait. Safe for all threads.
@@ -73,7 +75,7 @@ public final class Interrupts {
      */
     public boolean interrupt(long unique) {
         for (int attempt = 1; ; attempt++) {
-            if (parked.cancel(unique)) {
+            if (parked.interrupt(unique)) {
                 return true;
             }
             boolean found = false;
@@ -84,18 +86,27 @@ public final class Interrupts {
                 if (view.unique() == unique) {
                     found = true;
                     killIfDying(reader, view);
-                    inFlight |= reader.cancel(unique);
+                    inFlight |= !endsWait(view, callers) || reader.cancel(unique);
                 }
             }
             if (found) {
                 // It may have been put aside this moment.
-                return parked.cancel(unique) || inFlight;
+                return parked.interrupt(unique) || inFlight;
             }
             if (attempt == attempts) {
                 return false;
             }
             pause(RETRY_PAUSE_NANOS);
         }
+    }
+
+    /**
+     * Whether the signal that the kernel has reported for a request ends its wait. The kernel restarts an interrupted
+     * lock call, but hands the EINTR of a read or write to the program, whatever SA_RESTART says. A program that was only
+     * stopped and continued does not expect that, and {@code getline} and its like take it for the end of the file.
+     */
+    static boolean endsWait(InFlight.View request, CallerState callers) {
+        return request.opcode() == Opcode.SETLKW || callers.mayHaveEndingSignal(request.pid());
     }
 
     /** A reader is about to wait: its caller is looked after. */
@@ -125,6 +136,9 @@ public final class Interrupts {
                 InFlight.View view = reader.exchange().inFlight().view();
                 if (view.unique() != 0 && now - reader.waitingSince() >= WATCH_NANOS) {
                     killIfDying(reader, view);
+                    if (reader.waitsFor() == WaitCause.ARCHIVE && callers.sleepsWithEndingSignal(view.pid())) {
+                        reader.cancel(view.unique());
+                    }
                     if (isForUnmount(view)) {
                         reader.unmount(view.unique());
                     }

@@ -126,11 +126,14 @@ final class IoUring implements AutoCloseable {
     }
 
     /**
-     * The entry to fill in before {@link #prepare}, with what was left in it. There is room as long as each user has
-     * one at most.
+     * The entry to fill in before {@link #prepare}, with what was left in it. If all are prepared, they are submitted
+     * first.
      */
     @GuardedBy("this")
     MemorySegment entry() {
+        if (unsubmitted() > submissionMask) {
+            flush();
+        }
         return submissions.asSlice((long) SQE_BYTES * (prepared & submissionMask), SQE_BYTES);
     }
 
@@ -179,6 +182,15 @@ final class IoUring implements AutoCloseable {
             }
         }
         return 0;
+    }
+
+    /** As {@link #submit}, where no caller can do anything about a failure. */
+    void flush() {
+        int result = submit();
+        if (result < 0) {
+            throw new IllegalStateException(
+                    "io_uring_enter: " + Errno.of(-result).text());
+        }
     }
 
     /** Whether a completion is there to be taken without waiting. */

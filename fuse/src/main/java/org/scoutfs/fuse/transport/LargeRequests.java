@@ -27,7 +27,10 @@ final class LargeRequests {
 
     private final QueueMemory memory;
 
-    /** By entry, which one reader has at a time. */
+    /**
+     * By entry of the first bank, which one reader has at a time. Further banks are there for requests that wait, and
+     * get no huge pages.
+     */
     private final int[] counts = new int[RingQueue.ENTRIES];
 
     /**
@@ -51,7 +54,7 @@ final class LargeRequests {
         // A WRITE has its length at the same place.
         boolean large =
                 (opcode == Opcode.READ || opcode == Opcode.WRITE) && entry.fixedArgument(ReadIn.BYTES) >= LARGE_BYTES;
-        if (large) {
+        if (large && entry.index() < counts.length) {
             count(entry.index());
         }
         boolean readAhead =

@@ -1,8 +1,13 @@
 package org.scoutfs.fuse.transport;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import java.lang.foreign.MemorySegment;
 import org.scoutfs.fuse.protocol.Opcode;
+import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.host.CallerThread;
 import org.scoutfs.host.WaitCause;
+import org.scoutfs.libc.PageMemory;
 
 /** One request that waits in {@link ParkedRequests}, under whose lock its state changes. */
 public final class Parked implements CallerThread.Place {
@@ -18,6 +23,9 @@ public final class Parked implements CallerThread.Place {
     /** Its length. */
     final int bytes;
 
+    /** Whose room it takes. */
+    final int uid;
+
     public final long since;
 
     /** When the request was put aside for the first time: each part of a file may have a wait of its own. */
@@ -31,8 +39,8 @@ public final class Parked implements CallerThread.Place {
     private final Runnable cancel;
     private final Exchange exchange;
 
-    /** Of one that came over the device; written before it is put aside. */
-    private byte[] copy = new byte[0];
+    /** Of one that came over the device, outside of the heap; written before it is put aside. */
+    private MemorySegment copy = MemorySegment.NULL;
 
     Parked(ParkedRequests home, Exchange exchange, InFlight.View view, boolean fill, Runnable cancel, long since) {
         this.home = home;
@@ -44,6 +52,7 @@ public final class Parked implements CallerThread.Place {
         this.first = since - exchange.asideNanos();
         this.queue = exchange.port().queue();
         this.bytes = exchange.request().totalBytes();
+        this.uid = exchange.request().uid();
     }
 
     /** What requests of this opcode are put aside for. */
@@ -53,6 +62,16 @@ public final class Parked implements CallerThread.Place {
 
     boolean waitsForLock() {
         return cause(view.opcode()) == WaitCause.FILE_LOCK;
+    }
+
+    /** Whether the kernel may have sent it in the background. */
+    boolean isTransfer() {
+        return fill || view.opcode() == Opcode.READ || view.opcode() == Opcode.WRITE;
+    }
+
+    /** Returns its length if it is a large write, else 0. */
+    int largeBytes() {
+        return bytes > Wire.PAGE_BYTES ? bytes : 0;
     }
 
     @Override
@@ -68,7 +87,7 @@ public final class Parked implements CallerThread.Place {
     /** The reader that had the request gives it up: it is safe from what that reader does next. */
     public void leaveReader() {
         if (queue < 0) {
-            copy = exchange.request().copy();
+            copy = PageMemory.map(bytes).copyFrom(MemorySegment.ofArray(exchange.request().copy()));
         } else {
             ((RingEntry) exchange.port()).shrink();
         }
@@ -79,7 +98,17 @@ public final class Parked implements CallerThread.Place {
         return exchange;
     }
 
-    byte[] copy() {
-        return copy;
+    /** Returns the request that came over the device, once. */
+    byte[] takeCopy() {
+        byte[] request = copy.toArray(JAVA_BYTE);
+        dropCopy();
+        return request;
+    }
+
+    void dropCopy() {
+        if (copy.byteSize() != 0) {
+            PageMemory.unmap(copy);
+            copy = MemorySegment.NULL;
+        }
     }
 }

@@ -3,9 +3,10 @@ package org.scoutfs.fuse.transport;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,8 @@ import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.caller.CallerState;
-import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.Platform;
 
@@ -23,31 +24,34 @@ import org.scoutfs.libc.Platform;
  * of such a request goes on with others. When the wait is over, a reader of the same kind ({@link ParkedSource})
  * executes the request again from its beginning, or answers with the error that ended the wait.
  *
- * <p>What comes over io_uring stays in its {@link RingEntry}, which nothing else can use meanwhile: so of each queue's
- * entries some are kept for requests that do not wait. What comes over the device is copied. The kernel holds the
- * folios of a READ that fills pages locked until it is answered; {@code PageDropper} leaves them out, and counts them
- * among requests in the background, of which it allows so many: again some are kept. A READ of more than one page that
+ * <p>What comes over io_uring stays in its {@link RingEntry}, and its queue grows. What comes over the device is copied.
+ * The limits below hold for both, and each is shared among users as a {@link WaitRoom}.
+ *
+ * <p>The kernel holds the folios of a READ that fills pages locked until it is answered; {@code PageDropper} leaves them
+ * out. It may also count it among requests in the background ({@link BackgroundRoom}). A READ of more than one page that
  * fills pages is readahead and does not wait at all: told so by an error, which nobody sees, the kernel asks again for
  * the one page that is wanted.
  *
- * <p>The lock is held for a few assignments. Safe for all threads.
+ * <p>The lock is held for a few assignments, and now and then to set the kernel's limits. Safe for all threads.
  */
 public final class ParkedRequests {
-    /** Of the entries of one queue. */
-    public static final int MAX_OF_QUEUE = RingQueue.ENTRIES / 4 * 3;
+    /** Requests that may be put aside. */
+    public static final int MAX_REQUESTS = 32_768;
 
-    /** Of the requests in all queues together, which keep their bytes in their entries. */
-    static final long MAX_QUEUED_BYTES = 1L << 30;
+    /** Bytes of the writes among them that are longer than a page. */
+    static final long MAX_BYTES = 1L << 30;
 
-    /** Of those that are copied. */
-    static final int MAX_COPIED = 16_384;
-
-    static final long MAX_COPIED_BYTES = 64L << 20;
+    /** Requests that cannot be put aside and wait on their readers. A quarter of the readers is left to the agent. */
+    static final int MAX_THREADS = 768;
 
     /**
-     * Callers that were killed do not say so if the kernel asks in the background, and time passes; so a reader looks.
+     * The kernel tells only of the first signal to a caller. It tells of none if it asks in the background, or over
+     * io_uring of one that came before the request was read. And time passes. So a reader looks.
      */
     private static final long POLL_NANOS = 1_000_000_000;
+
+    /** So many callers are looked at each time, in turn: each look reads files in {@code /proc}. */
+    private static final int POLLED_CALLERS = 512;
 
     /** How long an error that ended a wait is kept for the questions that the kernel repeats at once, and how many. */
     private static final long FAILURE_NANOS = 5_000_000_000L;
@@ -58,7 +62,7 @@ public final class ParkedRequests {
 
     private final HostClock clock;
     private final CallerState callers;
-    private final int mostFills;
+    private final BackgroundRoom background;
     private final long longestNanos;
     private final Counter parkedCounter;
     private final Counter refused;
@@ -67,8 +71,9 @@ public final class ParkedRequests {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
+    /** The one whose caller is to be looked at next comes first. */
     @GuardedBy("lock")
-    private final Map<Long, Parked> all = new HashMap<>();
+    private final SequencedMap<Long, Parked> all = new LinkedHashMap<>();
 
     @GuardedBy("lock")
     private final ArrayDeque<Parked> ready = new ArrayDeque<>();
@@ -77,22 +82,13 @@ public final class ParkedRequests {
     private final ArrayDeque<Failure> failures = new ArrayDeque<>();
 
     @GuardedBy("lock")
-    private final Map<Integer, Integer> ofQueue = new HashMap<>();
+    private final WaitRoom requests = new WaitRoom(MAX_REQUESTS, "calls");
 
     @GuardedBy("lock")
-    private int copied;
+    private final WaitRoom bytes = new WaitRoom(MAX_BYTES, "bytes of writes");
 
     @GuardedBy("lock")
-    private long copiedBytes;
-
-    @GuardedBy("lock")
-    private long queuedBytes;
-
-    @GuardedBy("lock")
-    private int fills;
-
-    @GuardedBy("lock")
-    private int lockWaits;
+    private final WaitRoom threads = new WaitRoom(MAX_THREADS, "writes through the page cache");
 
     @GuardedBy("lock")
     private long polledNanos;
@@ -100,9 +96,7 @@ public final class ParkedRequests {
     @GuardedBy("lock")
     private boolean closed;
 
-    @GuardedBy("lock")
-    private boolean refusalLogged;
-
+    private final AtomicBoolean refusalLogged = new AtomicBoolean();
     private volatile int count;
 
     /** The wait of a page fill that ended with an error. */
@@ -117,7 +111,7 @@ public final class ParkedRequests {
         this.clock = clock;
         this.callers = callers;
         this.longestNanos = longestNanos;
-        this.mostFills = Math.max(1, maxBackground / 2);
+        this.background = new BackgroundRoom(maxBackground);
         this.parkedCounter = counters.get("fuse_parked");
         this.refused = counters.get("fuse_parked_refused");
         this.readahead = counters.get("fuse_readahead_offline");
@@ -136,6 +130,7 @@ public final class ParkedRequests {
             readahead.increment();
             throw new FsException(Errno.EAGAIN);
         }
+        keep(x);
         Parked parked = new Parked(this, x, view, fill, cancel, clock.nanoTime());
         lock.lock();
         try {
@@ -145,7 +140,12 @@ public final class ParkedRequests {
             if (fill) {
                 checkFailed(view);
             }
-            checkRoom(parked);
+            // A request that has waited before does not lose its place to one that came while it was executed again.
+            if (x.asideNanos() == 0) {
+                refuseFor(requests.lack(parked.uid, 1));
+                refuseFor(bytes.lack(parked.uid, parked.largeBytes()));
+                refuseFor(fill ? background.lackForFill() : "");
+            }
             if (all.isEmpty()) {
                 polledNanos = clock.nanoTime();
             }
@@ -183,29 +183,58 @@ public final class ParkedRequests {
         }
     }
 
-    @GuardedBy("lock")
-    private void checkRoom(Parked parked) throws FsException {
-        String reason = "";
-        if (parked.queue >= 0 && ofQueue.getOrDefault(parked.queue, 0) >= MAX_OF_QUEUE) {
-            reason = MAX_OF_QUEUE + " requests from processor " + parked.queue
-                    + " wait for offline data or file locks; the other entries of its queue are for requests that do"
-                    + " not wait";
-        } else if (parked.queue >= 0
-                && parked.bytes > Wire.PAGE_BYTES
-                && queuedBytes + parked.bytes > MAX_QUEUED_BYTES) {
-            reason = "writes with " + queuedBytes + " bytes wait for offline data or for space";
-        } else if (parked.queue < 0 && (copied >= MAX_COPIED || copiedBytes + parked.bytes > MAX_COPIED_BYTES)) {
-            reason = copied + " requests with " + copiedBytes + " bytes wait for offline data or file locks";
-        } else if (parked.fill && fills >= mostFills) {
-            reason = fills + " page faults wait for offline data; more could keep the kernel from reading ahead";
+    /**
+     * The request that the calling reader has in flight cannot be put aside, and is about to wait on that reader. It
+     * counts until {@link #executed}.
+     *
+     * @throws FsException EIO if there is no room for it
+     */
+    public void beginOnReader(Exchange x) throws FsException {
+        if (x.keepsReader) {
+            return;
         }
-        if (reason.isEmpty()) {
+        keep(x);
+        lock.lock();
+        try {
+            refuseFor(threads.lack(x.request().uid(), 1));
+            threads.take(x.request().uid(), 1);
+            x.keepsReader = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The reader of this request has executed it, with whatever result. */
+    public void executed(Exchange x) {
+        if (!x.keepsReader) {
+            return;
+        }
+        x.keepsReader = false;
+        lock.lock();
+        try {
+            threads.take(x.request().uid(), -1);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void keep(Exchange x) throws FsException {
+        try {
+            x.port().keep();
+        } catch (FsException e) {
+            refuseFor(Reason.of(e));
+        }
+    }
+
+    /** @param lack why a request cannot wait; empty if it can */
+    private void refuseFor(String lack) throws FsException {
+        if (lack.isEmpty()) {
             return;
         }
         refused.increment();
-        if (!refusalLogged) {
-            refusalLogged = true;
-            LOG.log(System.Logger.Level.WARNING, "{0}: more get EIO", reason);
+        String reason = "a call cannot wait for offline data, space or a file lock: " + lack;
+        if (!refusalLogged.getAndSet(true)) {
+            LOG.log(System.Logger.Level.WARNING, "{0}; run fewer jobs at a time, or stage their files first", reason);
         }
         // Libraries take EAGAIN for "no bytes yet", and then for the end of the file.
         throw new FsException(Errno.EIO, reason);
@@ -213,15 +242,11 @@ public final class ParkedRequests {
 
     @GuardedBy("lock")
     private void count(Parked parked, int by) {
-        if (parked.queue >= 0) {
-            ofQueue.merge(parked.queue, by, Integer::sum);
-            queuedBytes += by * (long) parked.bytes;
-        } else {
-            copied += by;
-            copiedBytes += by * (long) parked.bytes;
+        requests.take(parked.uid, by);
+        bytes.take(parked.uid, by * (long) parked.largeBytes());
+        if (parked.isTransfer()) {
+            background.count(parked.fill, by);
         }
-        fills += parked.fill ? by : 0;
-        lockWaits += parked.waitsForLock() ? by : 0;
         count = all.size();
     }
 
@@ -230,6 +255,9 @@ public final class ParkedRequests {
         lock.lock();
         try {
             parked.aside = true;
+            if (closed) {
+                parked.dropCopy();
+            }
             if (parked.over) {
                 ready.add(parked);
             }
@@ -272,9 +300,7 @@ public final class ParkedRequests {
                     return ready.remove();
                 }
                 polledNanos = clock.nanoTime();
-                toPoll = all.values().stream()
-                        .filter(waiting -> !waiting.over && (waiting.fill || waiting.waitsForLock() || isLate(waiting)))
-                        .toList();
+                toPoll = nextToPoll();
             } catch (InterruptedException e) {
                 // nobody interrupts these threads on purpose
                 continue;
@@ -282,21 +308,39 @@ public final class ParkedRequests {
                 lock.unlock();
             }
             for (Parked waiting : toPoll) {
-                int pid = waiting.view.pid();
-                // Over io_uring the kernel does not report a signal that came before the request was read.
-                boolean signalled =
-                        waiting.waitsForLock() ? callers.hasSignal(pid) : callers.isGone(pid) || callers.isKilled(pid);
-                if (signalled || isLate(waiting)) {
+                if (isLate(waiting) || isGivenUp(waiting)) {
                     waiting.cancel();
                 }
             }
         }
     }
 
+    /** Returns the waits whose turn it is, and all that are late. */
+    @GuardedBy("lock")
+    private List<Parked> nextToPoll() {
+        List<Parked> next = new ArrayList<>();
+        for (Parked waiting : all.values()) {
+            if (!waiting.over && (next.size() < POLLED_CALLERS || isLate(waiting))) {
+                next.add(waiting);
+            }
+        }
+        for (Parked waiting : next) {
+            all.putLast(waiting.view.unique(), waiting);
+        }
+        return next;
+    }
+
+    private boolean isGivenUp(Parked waiting) {
+        int pid = waiting.view.pid();
+        if (waiting.waitsForLock()) {
+            return callers.hasSignal(pid);
+        }
+        return (waiting.fill && callers.isGone(pid)) || callers.sleepsWithEndingSignal(pid);
+    }
+
     @GuardedBy("lock")
     private long nanosToPoll() {
-        boolean polls = fills > 0 || lockWaits > 0 || (longestNanos > 0 && !all.isEmpty());
-        return polls ? polledNanos + POLL_NANOS - clock.nanoTime() : Long.MAX_VALUE / 2;
+        return all.isEmpty() ? Long.MAX_VALUE / 2 : polledNanos + POLL_NANOS - clock.nanoTime();
     }
 
     private boolean isLate(Parked waiting) {
@@ -321,8 +365,8 @@ public final class ParkedRequests {
         }
     }
 
-    /** Its caller was interrupted. @return false if it does not wait here */
-    boolean cancel(long unique) {
+    /** Its caller got a signal, which ends the wait unless the caller is to go on. @return false if it is not here */
+    boolean interrupt(long unique) {
         if (count == 0) {
             return false;
         }
@@ -336,8 +380,14 @@ public final class ParkedRequests {
         } finally {
             lock.unlock();
         }
-        parked.cancel();
+        if (Interrupts.endsWait(parked.view, callers)) {
+            parked.cancel();
+        }
         return true;
+    }
+
+    public BackgroundRoom background() {
+        return background;
     }
 
     /** How many there are. */
@@ -366,6 +416,9 @@ public final class ParkedRequests {
             closed = true;
             changed.signalAll();
             waiting = List.copyOf(all.values());
+            // One that is over and not ready any more is in the hands of a reader.
+            waiting.stream().filter(parked -> parked.aside && !parked.over).forEach(Parked::dropCopy);
+            ready.forEach(Parked::dropCopy);
         } finally {
             lock.unlock();
         }

@@ -38,7 +38,7 @@ final class ParkedSource implements Source {
         }
         if (next.queue < 0) {
             exchange = own.exchange();
-            own.load(next.copy());
+            own.load(next.takeCopy());
         } else {
             exchange = next.exchange();
             entry = (RingEntry) exchange.port();

@@ -1,5 +1,6 @@
 package org.scoutfs.fuse.transport;
 
+import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 
@@ -35,6 +36,13 @@ public interface Port {
      * it is none.
      */
     int queue();
+
+    /**
+     * The current request may wait for days, and other requests must still get through.
+     *
+     * @throws FsException EIO if they could not
+     */
+    default void keep() throws FsException {}
 
     /** Whether the kernel has got the last reply. For all threads. */
     boolean delivered();

@@ -1,6 +1,8 @@
 package org.scoutfs.fuse.transport;
 
 import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Wire;
@@ -15,22 +17,65 @@ final class QueueMemory {
     private final RingBudget budget;
     private final RingMemory memory;
     private final int processor;
-    private final AtomicIntegerArray counted = new AtomicIntegerArray(RingQueue.ENTRIES);
-
-    /**
-     * When each entry was offered to the kernel, as a count of offers; 0 while the daemon has it. Read without a lock:
-     * an old value only makes a call too many or too few.
-     */
-    private final long[] offeredAt = new long[RingQueue.ENTRIES];
+    private final List<Bank> banks = new CopyOnWriteArrayList<>();
 
     private long offers;
     private volatile long lastGrowth;
     private volatile boolean asked;
 
+    /** {@link RingQueue#ENTRIES} entries in one piece of memory. */
+    private static final class Bank {
+        final MemorySegment memory;
+        final AtomicIntegerArray counted = new AtomicIntegerArray(RingQueue.ENTRIES);
+
+        /**
+         * When each entry was offered to the kernel, as a count of offers; 0 while the daemon has it. Read without a
+         * lock: an old value only makes a call too many or too few.
+         */
+        final long[] offeredAt = new long[RingQueue.ENTRIES];
+
+        Bank(MemorySegment memory) {
+            this.memory = memory;
+        }
+    }
+
     QueueMemory(RingBudget budget, RingMemory memory, int processor) {
         this.budget = budget;
         this.memory = memory;
         this.processor = processor;
+        banks.add(new Bank(memory.entries(processor, 0, RingQueue.ENTRIES)));
+        memory.further().inherited(processor).forEach(bank -> banks.add(new Bank(bank)));
+    }
+
+    /** Returns for how many entries there is memory. */
+    int size() {
+        return banks.size() * RingQueue.ENTRIES;
+    }
+
+    /** @throws OutOfMemoryError if the system does not give the addresses */
+    void addBank() {
+        banks.add(new Bank(memory.further().add(processor)));
+    }
+
+    private Bank bank(int index) {
+        return banks.get(index / RingQueue.ENTRIES);
+    }
+
+    private static int inBank(int index) {
+        return index % RingQueue.ENTRIES;
+    }
+
+    private int counted(int index) {
+        return bank(index).counted.get(inBank(index));
+    }
+
+    private long offeredAt(int index) {
+        return bank(index).offeredAt[inBank(index)];
+    }
+
+    /** Calls one idle entry of the calling thread's processor; the kernel knows the regular file {@code node}. */
+    void call(long node) {
+        budget.call(node, 1);
     }
 
     int processor() {
@@ -38,17 +83,17 @@ final class QueueMemory {
     }
 
     MemorySegment entry(int index) {
-        return memory.entry(processor, index);
+        return entries(index, index + 1);
     }
 
-    /** Returns the memory of the entries {@code from..to-1}. */
+    /** Returns the memory of the entries {@code from..to-1}, which lie in one bank. */
     MemorySegment entries(int from, int to) {
-        return memory.entries(processor, from, to);
+        return bank(from).memory.asSlice(memory.entryBytes() * inBank(from), memory.entryBytes() * (to - from));
     }
 
     /** The reader that awaits requests has got this one, and runs on the queue's processor unless it is a READ. */
     void received(RingEntry entry) {
-        offeredAt[entry.index()] = 0;
+        bank(entry.index()).offeredAt[inBank(entry.index())] = 0;
         if (entry.request().opcode() != Opcode.NOTIFY_REPLY) {
             touched(entry, entry.payloadBytes());
             return;
@@ -63,7 +108,7 @@ final class QueueMemory {
 
     /** The request in this entry, or its reply, has used so many bytes of the payload. */
     void touched(RingEntry entry, int bytes) {
-        if (bytes - PAGE > counted.get(entry.index())) {
+        if (bytes - PAGE > counted(entry.index())) {
             int opcode = entry.request().opcode();
             if (opcode == Opcode.READ || opcode == Opcode.WRITE) {
                 budget.noteFile(entry.request().nodeId());
@@ -78,7 +123,7 @@ final class QueueMemory {
     }
 
     boolean hasTouchedAll(int index) {
-        return counted.get(index) == beyondFirstPage(payloadRoom());
+        return counted(index) == beyondFirstPage(payloadRoom());
     }
 
     private int payloadRoom() {
@@ -87,7 +132,7 @@ final class QueueMemory {
 
     private void count(int index, int payloadBytes) {
         int bytes = beyondFirstPage(payloadBytes);
-        int before = counted.getAndAccumulate(index, bytes, Math::max);
+        int before = bank(index).counted.getAndAccumulate(inBank(index), bytes, Math::max);
         if (bytes > before) {
             lastGrowth = budget.grow(bytes - before);
         }
@@ -100,20 +145,25 @@ final class QueueMemory {
     /** Gives back all of the payload that the entry's request does not fill. */
     void shrink(RingEntry entry) {
         int needed = beyondFirstPage(entry.payloadBytes());
-        if (counted.get(entry.index()) > needed) {
-            budget.shrink(counted.getAndSet(entry.index(), needed) - needed);
-            memory.discard(entry(entry.index()).asSlice(RingEntry.PAYLOAD + PAGE + (long) needed));
+        int index = entry.index();
+        if (counted(index) > needed) {
+            budget.shrink(bank(index).counted.getAndSet(inBank(index), needed) - needed);
+            memory.discard(entry(index).asSlice(RingEntry.PAYLOAD + PAGE + (long) needed));
         }
     }
 
     /** Gives back the entries {@code from..to-1}, which are not counted and which the kernel does not know. */
     void discard(int from, int to) {
-        memory.discard(entries(from, to));
+        for (int next = from; next < to; ) {
+            int end = Math.min(to, next - inBank(next) + RingQueue.ENTRIES);
+            memory.discard(entries(next, end));
+            next = end;
+        }
     }
 
     /** The entry goes to the kernel behind all that were offered before. The monitor of the ring is held. */
     void offered(int index) {
-        offeredAt[index] = ++offers;
+        bank(index).offeredAt[inBank(index)] = ++offers;
     }
 
     long lastGrowth() {
@@ -122,8 +172,8 @@ final class QueueMemory {
 
     long idleBytes() {
         long sum = 0;
-        for (int i = 0; i < offeredAt.length; i++) {
-            sum += offeredAt[i] == 0 ? 0 : counted.get(i);
+        for (int i = 0; i < size(); i++) {
+            sum += offeredAt(i) == 0 ? 0 : counted(i);
         }
         return sum;
     }
@@ -136,15 +186,15 @@ final class QueueMemory {
     /** Returns how many calls reach each idle entry that has memory. The kernel takes the one offered last first. */
     private int depthOfIdleMemory() {
         long oldest = Long.MAX_VALUE;
-        for (int i = 0; i < offeredAt.length; i++) {
-            long at = offeredAt[i];
-            if (at != 0 && counted.get(i) > 0) {
+        for (int i = 0; i < size(); i++) {
+            long at = offeredAt(i);
+            if (at != 0 && counted(i) > 0) {
                 oldest = Math.min(oldest, at);
             }
         }
         int depth = 0;
-        for (long at : offeredAt) {
-            depth += at >= oldest ? 1 : 0;
+        for (int i = 0; i < size(); i++) {
+            depth += offeredAt(i) >= oldest ? 1 : 0;
         }
         return depth;
     }

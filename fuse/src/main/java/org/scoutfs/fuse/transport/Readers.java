@@ -101,7 +101,7 @@ public final class Readers implements ReaderList {
                     () -> new RingQueue.End(queue),
                     all,
                     1,
-                    Math.min(limit, RingQueue.ENTRIES + 1),
+                    limit,
                     false,
                     clock,
                     threads,

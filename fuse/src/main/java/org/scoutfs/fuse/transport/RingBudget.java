@@ -126,11 +126,16 @@ final class RingBudget implements AutoCloseable {
      * none comes, and the next growth names another file.
      */
     void call(int entries) {
+        call(fileNode, entries);
+    }
+
+    /** The same in the name of a regular file that the kernel knows. */
+    void call(long node, int entries) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment message = arena.allocate(OutHeader.SIZE + Notify.RETRIEVE_SIZE, Long.BYTES);
             message.set(JAVA_INT, OutHeader.LEN, (int) message.byteSize());
             message.set(JAVA_INT, OutHeader.ERROR, Notify.RETRIEVE);
-            message.set(JAVA_LONG, OutHeader.SIZE + Notify.RETRIEVE_NODE, fileNode);
+            message.set(JAVA_LONG, OutHeader.SIZE + Notify.RETRIEVE_NODE, node);
             for (int i = 0; i < entries; i++) {
                 message.set(JAVA_LONG, OutHeader.SIZE + Notify.RETRIEVE_UNIQUE, calls.addAndGet(2));
                 device.write(message.address(), message.byteSize());

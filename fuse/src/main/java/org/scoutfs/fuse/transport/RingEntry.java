@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
@@ -47,6 +48,9 @@ public final class RingEntry implements Port {
 
     /** Of the command that carries the last reply. */
     private volatile int command;
+
+    /** The current request may wait for days. Written by the thread that has the entry. */
+    private volatile boolean kept;
 
     RingEntry(RingQueue queue, int index, MemorySegment memory, boolean noted) {
         this.progress = noted ? new RingEntryRecord(memory) : null;
@@ -105,6 +109,20 @@ public final class RingEntry implements Port {
     /** Returns the length of the names and data of the request, until it is answered. */
     int payloadBytes() {
         return memory.get(JAVA_INT, PAYLOAD_BYTES);
+    }
+
+    @Override
+    public void keep() throws FsException {
+        queue.keep(this);
+    }
+
+    /** Returns the earlier value. */
+    boolean setKept(boolean now) {
+        boolean before = kept;
+        if (before != now) {
+            kept = now;
+        }
+        return before;
     }
 
     /** Gives back what earlier requests have touched: this one may wait for days. */

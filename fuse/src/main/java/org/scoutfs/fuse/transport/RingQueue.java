@@ -13,10 +13,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.protocol.Wire;
-import org.scoutfs.libc.PageMemory;
 import org.scoutfs.libc.Platform;
 
 /**
@@ -26,15 +28,20 @@ import org.scoutfs.libc.Platform;
  *
  * <p>One reader at a time awaits requests; when it is about to wait for something else its pool has another one go on.
  * So nobody holds a request that somebody else has to serve. Whoever answers a request offers its entry for the next
- * one; the two are one command, and it goes to the kernel with the call that waits for the next request. Requests that
- * wait keep their entries: when all of a queue wait, so do all callers on that processor.
+ * one; the two are one command, and it goes to the kernel with the call that waits for the next request.
+ *
+ * <p>Requests that wait keep their entries, and when all entries of a queue are taken, all callers on that processor
+ * wait. So a queue grows by a bank of entries whenever requests that may wait for days leave too few ({@link #keep}).
  *
  * <p>An entry belongs to the thread that offered it last, and a request for it is put there by that thread, woken from
  * whatever it waits for. A thread that has offered entries must not end before the mount.
  */
 public final class RingQueue implements AutoCloseable {
-    /** Requests of one processor that may wait at once. */
+    /** The entries of one bank, with which a queue begins and by which it grows. */
     public static final int ENTRIES = 512;
+
+    /** So many entries are left for requests that do not wait for long. */
+    private static final int SPARE_ENTRIES = ENTRIES / 4;
 
     private static final int URING_CMD = 46;
     private static final int REGISTER = 1;
@@ -52,7 +59,7 @@ public final class RingQueue implements AutoCloseable {
 
     private final int fd;
     private final int processor;
-    private final RingEntry[] entries = new RingEntry[ENTRIES];
+    private final List<RingEntry> entries = new CopyOnWriteArrayList<>();
     private final Courtesy.@Nullable Turn turn;
     private final @Nullable RingAnchor anchor;
     private final QueueMemory memory;
@@ -64,7 +71,8 @@ public final class RingQueue implements AutoCloseable {
     /** Entries with a request that came before the first reader was ready. */
     private final Queue<RingEntry> early = new ConcurrentLinkedQueue<>();
 
-    private final MemorySegment vectors = PageMemory.allocate(Arena.ofAuto(), (long) IOVECS_BYTES * ENTRIES);
+    /** How many entries hold a request that may wait for days. */
+    private final AtomicInteger kept = new AtomicInteger();
 
     /** Made by the first reader, before any other is started. */
     private volatile @Nullable IoUring ring;
@@ -80,9 +88,17 @@ public final class RingQueue implements AutoCloseable {
         this.memory = memory;
         this.turn = turn;
         this.large = new LargeRequests(memory);
-        for (int i = 0; i < ENTRIES; i++) {
-            entries[i] = new RingEntry(this, i, memory.entry(i), anchor != null);
+        addEntries();
+    }
+
+    /** Makes the entries for which there is new memory, and returns them. */
+    private List<RingEntry> addEntries() {
+        List<RingEntry> added = new ArrayList<>();
+        for (int i = entries.size(); i < memory.size(); i++) {
+            added.add(new RingEntry(this, i, memory.entry(i), anchor != null));
         }
+        entries.addAll(added);
+        return added;
     }
 
     /** Binds the calling thread and offers all entries if nobody has. @return 0 or a negated errno */
@@ -106,21 +122,65 @@ public final class RingQueue implements AutoCloseable {
             return inherited;
         }
         keepOnlyInherited(unused);
-        synchronized (made) {
-            for (RingEntry entry : unused) {
-                long at = (long) IOVECS_BYTES * entry.index();
-                entry.describe(vectors.asSlice(at, IOVECS_BYTES));
-                MemorySegment sqe = made.entry();
-                fill(sqe, REGISTER, entry);
-                sqe.set(JAVA_LONG, SQE_ADDR, vectors.address() + at);
-                sqe.set(JAVA_INT, SQE_LEN, 2);
-                made.prepare(true);
-                memory.offered(entry.index());
-            }
-        }
-        int result = made.submit();
+        int result = register(unused);
         // An error is there at once; a request would be there with result 0 and is left for later.
         return result == 0 && made.isCompleted() ? Math.min(made.result(), 0) : result;
+    }
+
+    /** Offers entries that the kernel does not know. @return 0 or a negated errno */
+    private int register(List<RingEntry> unknown) {
+        IoUring made = opened();
+        // The kernel reads the vectors when it takes the command.
+        try (Arena arena = Arena.ofConfined()) {
+            synchronized (made) {
+                for (RingEntry entry : unknown) {
+                    MemorySegment vectors = arena.allocate(IOVECS_BYTES, Long.BYTES);
+                    entry.describe(vectors);
+                    MemorySegment sqe = made.entry();
+                    fill(sqe, REGISTER, entry);
+                    sqe.set(JAVA_LONG, SQE_ADDR, vectors.address());
+                    sqe.set(JAVA_INT, SQE_LEN, 2);
+                    made.prepare(true);
+                    memory.offered(entry.index());
+                }
+                return made.submit();
+            }
+        }
+    }
+
+    /**
+     * The request in this entry may wait for days. A reader of this queue is the first to say so.
+     *
+     * <p>Requests that came while no entry was idle are queued in the kernel, which gives one out only in exchange for
+     * a reply, and none to a new entry. A request that waits gives no reply. So an idle entry is called in its place,
+     * and the reply to that call fetches the next request.
+     *
+     * @throws FsException EIO if the queue has to grow and cannot
+     */
+    void keep(RingEntry entry) throws FsException {
+        if (entry.setKept(true)) {
+            return;
+        }
+        growFor(kept.incrementAndGet());
+        if (entries.size() > ENTRIES) {
+            memory.call(entry.request().nodeId());
+        }
+    }
+
+    private synchronized void growFor(int keptEntries) throws FsException {
+        if (entries.size() - keptEntries >= SPARE_ENTRIES) {
+            return;
+        }
+        String failure = "the queue of processor " + processor + " cannot grow beyond " + entries.size() + " entries: ";
+        try {
+            memory.addBank();
+        } catch (OutOfMemoryError e) {
+            throw new FsException(Errno.EIO, failure + e.getMessage(), e);
+        }
+        int result = register(addEntries());
+        if (result < 0) {
+            throw new IllegalStateException(failure + Errno.of(-result).text());
+        }
     }
 
     /**
@@ -142,7 +202,7 @@ public final class RingQueue implements AutoCloseable {
         }
         int result = made.submit();
         for (; result == 0 && made.isCompleted(); made.take()) {
-            RingEntry entry = entries[(int) made.userData()];
+            RingEntry entry = entries.get((int) made.userData());
             if (made.result() == -Errno.ENOENT.number()) {
                 // The kernel had that reply.
                 unused.add(entry);
@@ -158,10 +218,10 @@ public final class RingQueue implements AutoCloseable {
     private void keepOnlyInherited(List<RingEntry> unused) {
         BitSet free = new BitSet();
         unused.forEach(entry -> free.set(entry.index()));
-        for (int from = 0; from <= ENTRIES; ) {
+        for (int from = 0; from <= entries.size(); ) {
             int inherited = free.nextClearBit(from);
             memory.discard(from, inherited);
-            if (inherited < ENTRIES) {
+            if (inherited < entries.size()) {
                 memory.touchedAll(inherited);
             }
             from = inherited + 1;
@@ -186,6 +246,9 @@ public final class RingQueue implements AutoCloseable {
      */
     void commit(RingEntry entry, long commitId, boolean waited) {
         IoUring made = opened();
+        if (entry.setKept(false)) {
+            kept.decrementAndGet();
+        }
         synchronized (made) {
             if (anchor != null) {
                 while (!answered.isEmpty() && answered.getFirst().noteDelivery()) {
@@ -208,11 +271,7 @@ public final class RingQueue implements AutoCloseable {
 
     /** Everything that was committed is with the kernel on return. */
     void flush() {
-        int result = opened().submit();
-        if (result < 0) {
-            throw new IllegalStateException(
-                    "io_uring_enter: " + Errno.of(-result).text());
-        }
+        opened().flush();
     }
 
     /** Waits for a request; {@code tid} is the calling thread. @return its entry's index, or a negated errno */
@@ -247,7 +306,7 @@ public final class RingQueue implements AutoCloseable {
     }
 
     RingEntry entry(int index) {
-        return entries[index];
+        return entries.get(index);
     }
 
     /** After all readers have gone. */
@@ -277,7 +336,7 @@ public final class RingQueue implements AutoCloseable {
 
         End(RingQueue queue) {
             this.queue = queue;
-            this.nothing = queue.entries[0].unused();
+            this.nothing = queue.entry(0).unused();
             this.exchange = nothing;
         }
 

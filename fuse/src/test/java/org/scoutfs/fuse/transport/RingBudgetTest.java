@@ -106,13 +106,13 @@ class RingBudgetTest {
     @Test
     void waitingWritesOfAllProcessorsHaveOneLimit() throws FsException {
         ParkedRequests parked = parkedRequests();
-        int most = (int) (ParkedRequests.MAX_QUEUED_BYTES / (MIB + InHeader.SIZE + ReadIn.SIZE));
+        int most = (int) (ParkedRequests.MAX_BYTES / 2 / (MIB + InHeader.SIZE + ReadIn.SIZE));
         for (int i = 0; i < most; i++) {
             parked.begin(
                     processors.get(i % PROCESSORS).announce(Opcode.WRITE, MIB).exchange(), () -> {});
         }
         Exchange oneMore = current.announce(Opcode.WRITE, MIB).exchange();
-        assertThatThrownBy(() -> parked.begin(oneMore, () -> {})).hasMessageContaining("wait for offline data");
+        assertThatThrownBy(() -> parked.begin(oneMore, () -> {})).hasMessageContaining("bytes of writes");
         assertThat(parked.begin(current.announce(Opcode.READ, 0).exchange(), () -> {}))
                 .isNotNull();
     }

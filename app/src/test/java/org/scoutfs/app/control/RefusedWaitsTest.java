@@ -3,8 +3,8 @@ package org.scoutfs.app.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Trouble;
@@ -20,10 +20,12 @@ class RefusedWaitsTest {
 
     private final TestHost host = simulation.host(1);
     private final Counters counters = new Counters();
+    private final Thread poller = host.threads().virtual("poller", new RefusedWaits(counters, host.clock())::run);
 
-    @BeforeEach
-    void watch() {
-        Thread _ = host.threads().virtual("refused-waits", new RefusedWaits(counters, host.clock())::run);
+    @AfterEach
+    void stop() {
+        poller.interrupt();
+        simulation.settle();
     }
 
     private String after(long nanos) {

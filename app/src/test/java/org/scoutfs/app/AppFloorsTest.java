@@ -36,7 +36,7 @@ class AppFloorsTest {
             "cli.log cli.output cli.progress archive.storage archive.age",
             "cli.ioctl archive.storage.s3",
             "cli.mounts archive.store app.man app.print",
-            "app.control app.mounted app.offline archive.catalog",
+            "app.control app.offline archive.catalog",
             "app.mount archive.volume",
             "archive.roster archive.record archive.ask archive.report archive.space",
             "archive.rules archive.pool",
@@ -56,7 +56,7 @@ class AppFloorsTest {
             "archive.tape.maintenance",
             "archive.tape.agent",
             "archive archive.tape",
-            "app.bulk app.facts app.requestfiles app.usercommands app.quota",
+            "app.bulk app.facts app.mounted app.requestfiles app.usercommands app.quota",
             "app.archive app.demo app.locks app.scrub app.status app.support app.top",
             "app.fenced app.metrics app.tape",
             "app");

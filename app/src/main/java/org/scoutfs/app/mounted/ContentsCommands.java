@@ -121,12 +121,17 @@ public final class ContentsCommands {
             description = {
                 "Free the blocks of contents that an archive has, and leave them offline: a reader waits until they are"
                         + " staged.",
-                "This is refused if the contents have another version than that which was archived."
+                "This is for other archive managers. With the archive of ScoutFS, use 'scoutfs archive release'."
             },
             footer = {
                 "",
+                "The command refuses a file that has another version than --data-version. On a volume with stores, it"
+                        + " also refuses a file whose present contents none of them has. On other volumes it cannot"
+                        + " know of copies: contents that you have not copied are lost.",
+                "",
                 "Example:",
-                "  scoutfs release -V $(scoutfs stat -s data_version file) file      all of a file"
+                "  version=$(scoutfs stat -s data_version file)",
+                "  cp file /archive/copy && sync /archive/copy && scoutfs release -V $version file"
             })
     public static final class Release extends FileChange {
         @Mixin
@@ -140,6 +145,7 @@ public final class ContentsCommands {
                     : IoctlErrors.ask(
                             "cannot tell the size of '" + path() + "'", file::size, errno -> "FILE is no regular file");
             long bytes = part.length != null ? size : Math.ceilDiv(size, block) * block;
+            ReleaseGuard.requireCopy(path(), file, part.version);
             IoctlErrors.order(
                     "release ioctl failed",
                     () -> file.release(part.offset, bytes, part.version),

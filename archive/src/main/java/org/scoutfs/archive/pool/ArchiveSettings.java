@@ -295,7 +295,8 @@ public record ArchiveSettings(
         }
     }
 
-    private static ArchiveSettings parse(@Nullable String text) throws FsException {
+    /** Parses the root directory's attribute {@link FileFacts#ARCHIVE_SETTINGS}; null gives {@link #NONE}. */
+    public static ArchiveSettings parse(@Nullable String text) throws FsException {
         try {
             return text == null ? NONE : decode(text.getBytes(UTF_8));
         } catch (IllegalArgumentException e) {

@@ -82,7 +82,7 @@ def rehearse(options: argparse.Namespace) -> None:
     add_bridge(2)
     serve_devices(site)
     Path("cold/store").mkdir(parents=True)
-    Ganesha(Path("cold").absolute())
+    Ganesha(Path("cold").absolute(), clients=", ".join(f"10.0.0.{n}" for n in site.numbers))
     together(lambda n: boot(site, options.image, n), site.numbers)
     say("the guests have booted")
     together(lambda n: set_up(site, n), site.numbers)

@@ -46,9 +46,10 @@ class Server:
 class Ganesha(Server):
     """Clients are root, and do not wait for a grace period."""
 
-    def __init__(self, top: Path, name: str = "ganesha", port: int = 2049) -> None:
+    def __init__(self, top: Path, name: str = "ganesha", port: int = 2049, clients: str = "127.0.0.1") -> None:
         super().__init__(name, port)
         text = from_manual("sharing.md", top).replace("NFSV4 {", f"NFSV4 {{ Graceless = true; RecoveryRoot = {self.home};")
+        text = text.replace("10.0.0.21, 10.0.0.22", clients)
         self.settings.write_text(f"NFS_CORE_PARAM {{ Protocols = 4; NFS_Port = {port}; Enable_RQUOTA = false; }}\n"
                                  "NFS_KRB5 { Active_krb5 = false; }\n" + text.replace("EXPORT {", "EXPORT { Squash = none; Protocols = 4;"))
         self.start("ganesha.nfsd", "-F", "-f", self.settings, "-L", self.home / "log", "-p", self.home / "pid")

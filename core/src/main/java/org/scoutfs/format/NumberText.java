@@ -1,5 +1,6 @@
 package org.scoutfs.format;
 
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
@@ -15,6 +16,11 @@ public final class NumberText {
     /** The number that all of {@code text} spells, unsigned; empty if it is none. */
     public static OptionalLong parse(byte[] text) {
         return parse(text, 0, text.length);
+    }
+
+    /** Parses a number that a person has typed for an option. Leading zeros do not make it octal. */
+    public static OptionalLong parseTyped(String text) {
+        return parse(text.replaceFirst("^0+(?=\\d+$)", "").getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** The number that bytes {@code [from, to)} of {@code text} spell, unsigned; empty if they are none. */

@@ -92,7 +92,7 @@ public enum MountOption {
     long parse(String text, String what) throws FsException {
         int shift = bytes ? suffixShift(text) : 0;
         String digits = shift > 0 ? text.substring(0, text.length() - 1) : text;
-        OptionalLong number = NumberText.parse(digits.getBytes(java.nio.charset.StandardCharsets.ISO_8859_1));
+        OptionalLong number = NumberText.parseTyped(digits);
         if (number.isEmpty()) {
             throw new FsException(
                     Errno.EINVAL,

@@ -4,7 +4,6 @@ import static org.scoutfs.app.control.ControlNode.file;
 import static org.scoutfs.app.control.ControlNode.line;
 import static org.scoutfs.app.control.ControlNode.writable;
 
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -172,7 +171,7 @@ final class ControlTree {
     }
 
     private static OptionalLong number(String text) {
-        return NumberText.parse(withoutNewline(text).getBytes(StandardCharsets.ISO_8859_1));
+        return NumberText.parseTyped(withoutNewline(text));
     }
 
     private ControlNode volumeOptions() {

@@ -200,11 +200,11 @@ public final class AttributeCommands {
             private static ITypeConverter<?> converter(Attribute attribute) {
                 return attribute.isTime()
                         ? new Times.TimeConverter()
-                        : attribute == Attribute.RETENTION ? new BitConverter() : new ByteSizes.NumberConverter();
+                        : attribute == Attribute.RETENTION ? new BitConverter() : new ByteSizes.CNumberConverter();
             }
         }
 
-        private static final class BitConverter extends ByteSizes.NumberConverter {
+        private static final class BitConverter extends ByteSizes.CNumberConverter {
             BitConverter() {
                 super("0 or 1", value -> value == 0 || value == 1, "invalid retention value '%s', must be 0 or 1");
             }
@@ -298,13 +298,14 @@ public final class AttributeCommands {
         @Option(
                 names = {"-V", "--data-version"},
                 paramLabel = "VERSION",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Set the version of the contents, not 0.")
         private @Nullable Long dataVersion;
 
         @Option(
                 names = {"-s", "--size"},
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Set the size; above 0 it needs a data version.")
         private @Nullable Long size;
 

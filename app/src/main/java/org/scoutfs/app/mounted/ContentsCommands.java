@@ -98,20 +98,21 @@ public final class ContentsCommands {
                 names = {"-V", "--data-version"},
                 required = true,
                 paramLabel = "VERSION",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Name the version of the contents that were archived.")
         private long version;
 
         @Option(
                 names = {"-o", "--offset"},
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Begin at this byte of FILE, a multiple of 4 KiB (default: 0).")
         private long offset;
 
         @Option(
                 names = {"-l", "--length"},
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Take this many bytes, a multiple of 4 KiB (default: all).")
         private @Nullable Long length;
     }
@@ -257,6 +258,7 @@ public final class ContentsCommands {
                 names = {"-V", "--data-version"},
                 required = true,
                 paramLabel = "VERSION",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Name the version of the contents.")
         private long dataVersion;
 
@@ -264,7 +266,7 @@ public final class ContentsCommands {
                 names = {"-o", "--offset"},
                 required = true,
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Begin at this byte, a multiple of 4 KiB.")
         private long offset;
 
@@ -272,7 +274,7 @@ public final class ContentsCommands {
                 names = {"-l", "--length"},
                 required = true,
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Make a hole of this size, a multiple of 4 KiB.")
         private long length;
 
@@ -316,6 +318,7 @@ public final class ContentsCommands {
                 names = {"-f", "--from-offset"},
                 required = true,
                 paramLabel = "BYTES",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Begin at this byte of FROM.")
         private long fromOffset;
 
@@ -323,7 +326,7 @@ public final class ContentsCommands {
                 names = {"-l", "--length"},
                 required = true,
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Move this much.")
         private long length;
 
@@ -331,7 +334,7 @@ public final class ContentsCommands {
                 names = {"-t", "--to-offset"},
                 required = true,
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Put the contents at this byte of TO.")
         private long toOffset;
 

@@ -39,6 +39,7 @@ public final class DataWaitCommands {
                 names = {"-I", "--inode"},
                 required = true,
                 paramLabel = "INO",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Begin after a place in this inode.")
         private long ino;
 
@@ -46,6 +47,7 @@ public final class DataWaitCommands {
                 names = {"-B", "--block"},
                 required = true,
                 paramLabel = "BLOCK",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Begin after this 4 KiB block of the inode.")
         private long block;
 
@@ -80,6 +82,7 @@ public final class DataWaitCommands {
                 names = {"-I", "--inode"},
                 required = true,
                 paramLabel = "INO",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "End waits for contents of this inode.")
         private long ino;
 
@@ -87,6 +90,7 @@ public final class DataWaitCommands {
                 names = {"-V", "--version"},
                 required = true,
                 paramLabel = "VERSION",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Accept a version of the contents, and ignore it.")
         private long dataVersion;
 
@@ -94,7 +98,7 @@ public final class DataWaitCommands {
                 names = {"-F", "--offset"},
                 required = true,
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Begin at this byte.")
         private long offset;
 
@@ -102,6 +106,7 @@ public final class DataWaitCommands {
                 names = {"-C", "--count"},
                 required = true,
                 paramLabel = "BYTES",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "End waits for this many bytes.")
         private long count;
 
@@ -124,7 +129,7 @@ public final class DataWaitCommands {
         @Mixin
         private VolumePath path = new VolumePath();
 
-        static final class ErrnoConverter extends ByteSizes.NumberConverter {
+        static final class ErrnoConverter extends ByteSizes.CNumberConverter {
             ErrnoConverter() {
                 super(
                         "a negative errno such as -5 for EIO",

@@ -42,7 +42,11 @@ public final class InodeCommands {
             description = "Show all paths of an inode, relative to the root of the volume.",
             footer = {"", "Example:", "  scoutfs ino-path -p /mnt/archive 11264"})
     public static final class InoPaths extends VolumeListing {
-        @Parameters(index = "0", paramLabel = "INO", description = "Look for the inode of this number.")
+        @Parameters(
+                index = "0",
+                paramLabel = "INO",
+                converter = ByteSizes.CNumberConverter.class,
+                description = "Look for the inode of this number.")
         private long ino;
 
         @Override
@@ -94,7 +98,7 @@ public final class InodeCommands {
         static final class InoConverter implements ITypeConverter<Long> {
             @Override
             public Long convert(String text) {
-                long ino = new ByteSizes.NumberConverter().convert(text);
+                long ino = new ByteSizes.CNumberConverter().convert(text);
                 if (ino == 0) {
                     throw new BadValue(
                             "invalid inode number '" + text + "', must not be 0", "the number that ls -i shows");
@@ -132,6 +136,7 @@ public final class InodeCommands {
                 names = {"-i", "--ino"},
                 required = true,
                 paramLabel = "INO",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Begin with this number.")
         private long ino;
 
@@ -431,7 +436,7 @@ public final class InodeCommands {
 
         private static @Nullable Long number(String text) {
             try {
-                return new ByteSizes.NumberConverter().convert(text);
+                return new ByteSizes.CNumberConverter().convert(text);
             } catch (TypeConversionException _) {
                 return null;
             }

@@ -91,14 +91,14 @@ public final class VolumeCommands {
         @Option(
                 names = {"-m", "--meta-size"},
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Use this much of the metadata device.")
         private @Nullable Long metaSize;
 
         @Option(
                 names = {"-d", "--data-size"},
                 paramLabel = "BYTES",
-                converter = ByteSizes.SizeConverter.class,
+                converter = ByteSizes.CSizeConverter.class,
                 description = "Use this much of the data device.")
         private @Nullable Long dataSize;
 

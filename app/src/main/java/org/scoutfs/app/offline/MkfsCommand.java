@@ -61,7 +61,7 @@ public final class MkfsCommand extends OfflineCommand {
             order = HelpLayout.RARE,
             names = {"-m", "--max-meta-size"},
             paramLabel = "SIZE",
-            converter = ByteSizes.SizeConverter.class,
+            converter = ByteSizes.CSizeConverter.class,
             description = "Use no more than this of the metadata device.")
     private @Nullable Long maxMetaSize;
 
@@ -69,7 +69,7 @@ public final class MkfsCommand extends OfflineCommand {
             order = HelpLayout.RARE,
             names = {"-d", "--max-data-size"},
             paramLabel = "SIZE",
-            converter = ByteSizes.SizeConverter.class,
+            converter = ByteSizes.CSizeConverter.class,
             description = "Use no more than this of the data device.")
     private @Nullable Long maxDataSize;
 
@@ -77,6 +77,7 @@ public final class MkfsCommand extends OfflineCommand {
             order = HelpLayout.RARE,
             names = {"-z", "--data-alloc-zone-blocks"},
             paramLabel = "BLOCKS",
+            converter = ByteSizes.CNumberConverter.class,
             description = "Divide the data device into zones of this many 4 KiB blocks, one mount each.")
     private @Nullable Long zoneBlocks;
 
@@ -85,6 +86,7 @@ public final class MkfsCommand extends OfflineCommand {
             names = {"-V", "--format-version"},
             paramLabel = "VERSION",
             defaultValue = "2",
+            converter = ByteSizes.CNumberConverter.class,
             description = "Make a volume of this version, 1 or 2 (default: ${DEFAULT-VALUE}).")
     private long formatVersion;
 

@@ -123,6 +123,7 @@ public final class SuperBlockCommands {
                 names = {"-V", "--format-version"},
                 paramLabel = "VERSION",
                 defaultValue = "2",
+                converter = ByteSizes.CNumberConverter.class,
                 description = "Raise it to this version, 1 or 2 (default: ${DEFAULT-VALUE}).")
         private long formatVersion;
 

@@ -6,29 +6,37 @@ import java.util.Locale;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.scoutfs.cli.value.CNumber.LeadingZero;
 import picocli.CommandLine.ITypeConverter;
 
-/** Numbers and sizes as the reference's commands take and show them (spec/interfaces/commands.md). */
+/**
+ * Numbers and sizes as commands take and show them (spec/interfaces/commands.md#values). A leading zero means nothing,
+ * except for the converters whose names begin with C: those are for the commands of the kernel module's utilities.
+ */
 public final class ByteSizes {
     private static final String SUFFIXES = "KMGTP";
     private static final String UNITS = "KMGTPE";
 
     private ByteSizes() {}
 
-    /**
-     * A u64 in C notation with an optional suffix K M G T P, or a size as commands print it, such as {@code 1.50 GiB}.
-     */
-    public static final class SizeConverter implements ITypeConverter<Long> {
+    /** A u64 with an optional suffix K M G T P, or a size as commands print it, such as {@code 1.50 GiB}. */
+    public static class SizeConverter implements ITypeConverter<Long> {
         private static final String EXPECTED =
                 "a number of bytes such as 4096, 0x1000 or 4K; K, M, G, T, P are powers of 1024";
 
         private static final Pattern PRINTED = Pattern.compile(
-                "((?:0|[1-9]\\d{0,19})(?:\\.\\d{1,20})?) *(?:([KMGTPE])(?:iB|B)?|B)", Pattern.CASE_INSENSITIVE);
+                "(\\d{1,20}(?:\\.\\d{1,20})?) *(?:([KMGTPE])(?:iB|B)?|B)", Pattern.CASE_INSENSITIVE);
+
+        LeadingZero zero() {
+            return LeadingZero.DECIMAL;
+        }
 
         @Override
-        public Long convert(String text) {
-            Matcher printed = PRINTED.matcher(PastedText.withPlainBlanks(text).strip());
-            if (printed.matches()) {
+        public final Long convert(String text) {
+            String size = PastedText.withPlainBlanks(text).strip();
+            boolean octal = zero() == LeadingZero.OCTAL && size.matches("0\\d.*");
+            Matcher printed = PRINTED.matcher(size);
+            if (!octal && printed.matches()) {
                 int power = printed.group(2) == null
                         ? 0
                         : UNITS.indexOf(printed.group(2).toUpperCase(Locale.ROOT)) + 1;
@@ -40,12 +48,16 @@ public final class ByteSizes {
                 }
                 return bytes.longValue();
             }
-            return plain(text);
+            return plain(text, zero());
         }
 
         /** Parses a whole number with an optional suffix, which is all that earlier releases read. */
         public static long plain(String text) {
-            CNumber number = CNumber.parse(PastedText.strip(text));
+            return plain(text, LeadingZero.DECIMAL);
+        }
+
+        private static long plain(String text, LeadingZero zero) {
+            CNumber number = CNumber.parse(PastedText.strip(text), zero);
             if (number == null) {
                 throw invalid(text, EXPECTED);
             }
@@ -66,6 +78,14 @@ public final class ByteSizes {
         }
     }
 
+    /** A size in C notation, where {@code 010} is 8. */
+    public static final class CSizeConverter extends SizeConverter {
+        @Override
+        LeadingZero zero() {
+            return LeadingZero.OCTAL;
+        }
+    }
+
     /** Bytes per second: a size, which may end in {@code /s}. */
     public static final class RateConverter implements ITypeConverter<Long> {
         @Override
@@ -78,7 +98,7 @@ public final class ByteSizes {
         }
     }
 
-    /** A u64 in C notation; a leading minus wraps. */
+    /** A decimal or hexadecimal u64; a leading minus wraps. */
     public static class NumberConverter implements ITypeConverter<Long> {
         private final String expected;
         private final LongPredicate right;
@@ -100,9 +120,13 @@ public final class ByteSizes {
             this.refusal = refusal;
         }
 
+        LeadingZero zero() {
+            return LeadingZero.DECIMAL;
+        }
+
         @Override
         public final Long convert(String text) {
-            CNumber number = CNumber.parse(PastedText.strip(text));
+            CNumber number = CNumber.parse(PastedText.strip(text), zero());
             if (number == null || !number.rest().isEmpty()) {
                 throw invalid(text, expected);
             }
@@ -113,7 +137,22 @@ public final class ByteSizes {
         }
     }
 
-    /** The same for numbers that are kept in an {@code int}. */
+    /** A u64 in C notation, where {@code 010} is 8. */
+    public static class CNumberConverter extends NumberConverter {
+        public CNumberConverter() {}
+
+        /** Takes some numbers only, as {@link NumberConverter} does. */
+        protected CNumberConverter(String expected, LongPredicate right, String refusal) {
+            super(expected, right, refusal);
+        }
+
+        @Override
+        final LeadingZero zero() {
+            return LeadingZero.OCTAL;
+        }
+    }
+
+    /** A {@link NumberConverter} for numbers that are kept in an {@code int}. */
     public static final class IntConverter implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {

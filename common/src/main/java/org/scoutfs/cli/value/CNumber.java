@@ -3,19 +3,25 @@ package org.scoutfs.cli.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What strtoull(3) reads at the beginning of a text with base 0: digits after an optional sign, hexadecimal after
- * {@code 0x}, octal after {@code 0}, else decimal. A minus wraps.
+ * The number at the beginning of a text: digits after an optional sign, hexadecimal after {@code 0x}, else decimal. A
+ * minus wraps. With {@link LeadingZero#OCTAL} this is what strtoull(3) reads with base 0.
  *
  * @param value 64 bits without a sign
  * @param rest what follows the digits
  */
 record CNumber(long value, String rest) {
+    /** The radix of digits that begin with a zero. */
+    enum LeadingZero {
+        DECIMAL,
+        OCTAL
+    }
+
     /** Null if there are no digits, or the number does not fit 64 bits. */
-    static @Nullable CNumber parse(String text) {
+    static @Nullable CNumber parse(String text, LeadingZero zero) {
         int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
         int radix = 10;
         if (text.startsWith("0", at)) {
-            radix = 8;
+            radix = zero == LeadingZero.OCTAL ? 8 : 10;
             if (text.regionMatches(true, at, "0x", 0, 2) && digit(text, at + 2, 16) >= 0) {
                 radix = 16;
                 at += 2;

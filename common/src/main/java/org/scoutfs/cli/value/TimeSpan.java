@@ -25,11 +25,11 @@ public class TimeSpan implements ITypeConverter<Long> {
 
     private static final Pattern PART = Pattern.compile("\\G(\\d+) *([a-zA-Z]+),? *");
 
-    /** For options that also take seconds as a number in C notation, such as {@code 0x10}. */
+    /** For options that also take seconds as a plain number, such as {@code 0x10}. */
     public static final class OrNumber implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            CNumber number = CNumber.parse(PastedText.strip(text));
+            CNumber number = CNumber.parse(PastedText.strip(text), CNumber.LeadingZero.DECIMAL);
             return number != null && number.rest().isEmpty() ? number.value() : new TimeSpan().convert(text);
         }
     }

@@ -28,10 +28,23 @@ class ByteSizesTest {
         "00000000000000000000000000000000010,8"
     })
     void readsWhatCReads(String text, String value) {
-        assertThat(Long.toUnsignedString(new ByteSizes.NumberConverter().convert(text)))
+        assertThat(Long.toUnsignedString(new ByteSizes.CNumberConverter().convert(text)))
                 .isEqualTo(value);
-        assertThat(Long.toUnsignedString(new ByteSizes.SizeConverter().convert(text)))
+        assertThat(Long.toUnsignedString(new ByteSizes.CSizeConverter().convert(text)))
                 .isEqualTo(value);
+    }
+
+    @Test
+    void aLeadingZeroIsOctalOnlyInCNotation() {
+        assertThat(new ByteSizes.NumberConverter().convert("070")).isEqualTo(70);
+        assertThat(new ByteSizes.IntConverter().convert("-08")).isEqualTo(-8);
+        assertThat(new ByteSizes.RateConverter().convert("010MiB/s")).isEqualTo(10L << 20);
+        assertThat(ByteSizes.SizeConverter.plain("010G")).isEqualTo(10L << 30);
+        assertThat(new TimeSpan.OrNumber().convert("010")).isEqualTo(10);
+
+        assertThat(new ByteSizes.CSizeConverter().convert("010G")).isEqualTo(8L << 30);
+        assertThat(new ByteSizes.CSizeConverter().convert("0.5K")).isEqualTo(512);
+        assertThatThrownBy(() -> new ByteSizes.CNumberConverter().convert("08")).isInstanceOf(BadValue.class);
     }
 
     @ParameterizedTest
@@ -46,7 +59,7 @@ class ByteSizesTest {
         "0x1B,27",
         "3M,3145728",
         "0x10G,17179869184",
-        "010T,8796093022208",
+        "010T,10995116277760",
         "2P,2251799813685248",
         "16383P,18445618173802708992",
         "' 64G ',68719476736"
@@ -73,7 +86,6 @@ class ByteSizesTest {
         "16 EiB,size too big",
         "1 2,unknown suffix",
         "0x,unknown suffix",
-        "08,unknown suffix",
         "12a,unknown suffix",
         "16384P,size too big",
         "-1K,size too big"
@@ -85,7 +97,7 @@ class ByteSizesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"''", "1K", "1.5", "1 2", "0x", "08", "12a", "18446744073709551616", "1e3"})
+    @CsvSource({"''", "1K", "1.5", "1 2", "0x", "12a", "18446744073709551616", "1e3"})
     void saysThatItIsNoNumber(String text) {
         assertThatThrownBy(() -> new ByteSizes.NumberConverter().convert(text))
                 .isInstanceOf(BadValue.class)

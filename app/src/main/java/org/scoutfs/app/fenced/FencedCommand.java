@@ -42,6 +42,7 @@ import picocli.CommandLine.Parameters;
             "  SCOUTFS_FENCED_REQ_IP       the host where it was last seen",
             "  SCOUTFS_FENCED_REQ_REASON   why, and SCOUTFS_FENCED_REQ_DIR, the directory of the request",
             "It exits with 0 if this mount can never write to the volume's devices again, else it was not fenced.",
+            "A script that looks for mounts in /sys/fs/scoutfs but not in /run/scoutfs is refused.",
             "--test runs a script only if it has the line '" + SetupCheck.TEST_MARK + "'. It then gets only",
             "  SCOUTFS_FENCED_TEST_IP      the host to try, in a test; the script must change nothing",
             "SIGHUP makes it read the configuration again.",

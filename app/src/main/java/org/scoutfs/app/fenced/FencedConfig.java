@@ -95,7 +95,10 @@ record FencedConfig(
         }
     }
 
-    /** @throws Unusable if the file cannot be read or evaluated, or does not name an executable */
+    /**
+     * @throws Unusable if the file cannot be read or evaluated, or names no executable, or one that knows only the
+     *     kernel module
+     */
     static FencedConfig read(Path path) throws Unusable {
         Path file = path.toAbsolutePath().normalize();
         String name = NameText.of(file);
@@ -117,7 +120,9 @@ record FencedConfig(
         String input = Objects.requireNonNullElse(repaired, "");
         String from = repaired == null ? name : "/dev/stdin";
         run(name, List.of("bash", "-n", from), input);
-        return parse(name, run(name, List.of("bash", "-c", EVALUATE, "scoutfs-fenced", from), input));
+        FencedConfig config = parse(name, run(name, List.of("bash", "-c", EVALUATE, "scoutfs-fenced", from), input));
+        ModuleScripts.refuse(config);
+        return config;
     }
 
     private static String run(String file, List<String> command, String input) throws Unusable {
@@ -215,6 +220,13 @@ record FencedConfig(
      * @return its exit status: 0 = the mount can write no more
      */
     int run(RequestScan.PendingFence request, FencedService.FencedLog log) throws InterruptedException {
+        try {
+            // The script may have been replaced since the configuration was read, as by the upgrade of its package.
+            ModuleScripts.refuse(this);
+        } catch (Unusable e) {
+            log.error("cannot run " + NameText.of(script) + ": " + e.getMessage());
+            return NOT_STARTED;
+        }
         return runScript(
                 Map.of(
                         PREFIX + "REQ_RID", request.rid(),

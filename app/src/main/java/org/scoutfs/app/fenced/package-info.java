@@ -9,6 +9,9 @@
  *
  * <p>{@link org.scoutfs.app.fenced.FenceTrial} is {@code --test}. {@link org.scoutfs.app.fenced.SetupCheck} is the part
  * of it that runs no script, which the agent also does at its start.
+ *
+ * <p>{@link org.scoutfs.app.fenced.ModuleScripts} refuses a script that knows only the kernel module, whenever the
+ * configuration is read and before each request.
  */
 @NullMarked
 package org.scoutfs.app.fenced;

@@ -110,6 +110,20 @@ class FencedServiceTest {
     }
 
     @Test
+    void aScriptThatIsReplacedByOneForTheModuleIsNotBelieved() throws Exception {
+        script("exit 1");
+        configure();
+        start();
+        script(ModuleScriptsTest.ASKS_SYSFS);
+        Path request = request(RID);
+
+        awaitLine("looks for mounts in /sys/fs/scoutfs but not in /run/scoutfs");
+        Awaitility.await().until(() -> Files.readString(request.resolve("error")).equals("1"));
+
+        assertThat(request.resolve("fenced")).hasContent("0");
+    }
+
+    @Test
     void successIsToldAndTheScriptKnowsWhom() throws Exception {
         script("env | grep ^SCOUTFS_FENCED_REQ | sort > \"$OUT\"; printf '%s|' \"$@\" >> \"$OUT\"");
         configure("export OUT='" + dir.resolve("out") + "'", "SCOUTFS_FENCED_RUN_ARGS='one  two'");

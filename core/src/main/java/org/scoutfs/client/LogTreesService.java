@@ -24,7 +24,7 @@ public interface LogTreesService {
 
     /**
      * Commits the open transaction, all of whose blocks are stable, or left to the cache if {@link #flushesBlocks} has
-     * said so. On return it is part of the stable super block.
+     * said so. On return it is part of the super block, which is stable after {@link #flushForLeader}.
      *
      * @return the next transaction if it was opened in the same step; null: ask for it
      * @throws FsException as {@link #getLogTrees}; the commit may have happened nevertheless, and sending it again is
@@ -32,4 +32,12 @@ public interface LogTreesService {
      */
     @Nullable
     LogTrees commitLogTrees(LogTrees trees) throws FsException;
+
+    /**
+     * Flushes the metadata device if the leader does not. The kernel module answers while its super block may still be
+     * in the cache of the storage.
+     *
+     * @throws FsException EIO, and calling again is right; ENOLINK when forced down
+     */
+    default void flushForLeader() throws FsException {}
 }

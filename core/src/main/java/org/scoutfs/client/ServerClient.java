@@ -76,6 +76,7 @@ public final class ServerClient
     private volatile ServerLocator.@Nullable Location leader;
     private volatile Runnable probeWrites = () -> {};
     private volatile Runnable syncLogTrees = () -> {};
+    private volatile DeviceFlush metaFlush = () -> {};
     private final ActivityReports activity = new ActivityReports();
     private final ActivityReports lockLists = new ActivityReports();
 
@@ -89,6 +90,12 @@ public final class ServerClient
          * @return 16 words, bit n of word n/64 for inode group * 1024 + n; the receiver's
          */
         long[] bits(long group);
+    }
+
+    /** Returns when all that any host has written to a device is stable. */
+    @FunctionalInterface
+    public interface DeviceFlush {
+        void run() throws FsException;
     }
 
     /**
@@ -209,6 +216,11 @@ public final class ServerClient
     /** Starts a commit, without waiting, when the server wants log trees finalized. Set before {@link #start}. */
     public void setSyncLogTrees(Runnable startCommit) {
         syncLogTrees = startCommit;
+    }
+
+    /** Sets how {@link #flushForLeader} reaches the metadata device. Set before {@link #start}. */
+    public void setMetaFlush(DeviceFlush flush) {
+        metaFlush = flush;
     }
 
     /** What this mount tells others that ask what it does; nothing before. */
@@ -393,6 +405,14 @@ public final class ServerClient
         return answer.length == 0 ? null : Payloads.read(answer, LogTrees.SIZE, LogTrees::read);
     }
 
+    /** A leader of this project that has followed the module since the answer has flushed the device at its start. */
+    @Override
+    public void flushForLeader() throws FsException {
+        if (!network.serverKnows(Command.ACTIVITY)) {
+            metaFlush.run();
+        }
+    }
+
     @Override
     public Roots getRoots() throws FsException {
         return Roots.of(call(Command.GET_ROOTS, Payloads.EMPTY));
@@ -443,11 +463,13 @@ public final class ServerClient
     /** Sets the options that are set in {@code options}; EINVAL if one is impossible. Durable on return. */
     public void setVolumeOptions(VolumeOptions options) throws FsException {
         call(Command.SET_VOLOPT, Payloads.write(VolumeOptions.SIZE, options::write));
+        flushForLeader();
     }
 
     /** Clears the options that are set in {@code options}. Durable on return. */
     public void clearVolumeOptions(VolumeOptions options) throws FsException {
         call(Command.CLEAR_VOLOPT, Payloads.write(VolumeOptions.SIZE, options::write));
+        flushForLeader();
     }
 
     /**
@@ -458,6 +480,7 @@ public final class ServerClient
      */
     public void resizeDevices(long metaBlocks, long dataBlocks) throws FsException {
         call(Command.RESIZE_DEVICES, new ResizeDevices(metaBlocks, dataBlocks).toBytes());
+        flushForLeader();
     }
 
     @Override

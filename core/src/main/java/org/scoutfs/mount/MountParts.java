@@ -157,6 +157,7 @@ final class MountParts {
         client.setOpenInodes(files.context.inodes()::openMap);
         client.setHealth(() -> storage.health.answer(client.unanswered() > 0));
         client.setSilenceTimeoutMs(() -> mount.options().get(MountOption.FENCE_SILENCE_TIMEOUT_MS));
+        client.setMetaFlush(storage.device::flush);
         client.setProbeWrites(storage.health::probeWrites);
         client.setSyncLogTrees(transactions::requestCommit);
     }

@@ -56,4 +56,9 @@ final class OwnLeader implements LogTreesService {
         blocks.writeAll();
         return leader.commitLogTrees(trees);
     }
+
+    @Override
+    public void flushForLeader() throws FsException {
+        leader.flushForLeader();
+    }
 }

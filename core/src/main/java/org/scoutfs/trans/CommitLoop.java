@@ -42,6 +42,7 @@ final class CommitLoop {
 
     private final Transactions transactions;
     private final CommitPhases phases;
+    private final QuietCommit quiet;
     private final LogTreeWriter logTree;
     private final LogTreesService server;
     private final Host host;
@@ -73,6 +74,7 @@ final class CommitLoop {
     CommitLoop(
             Transactions transactions,
             CommitPhases phases,
+            QuietCommit quiet,
             LogTreeWriter logTree,
             LogTreesService server,
             Host host,
@@ -80,6 +82,7 @@ final class CommitLoop {
             Triggers triggers) {
         this.transactions = transactions;
         this.phases = phases;
+        this.quiet = quiet;
         this.logTree = logTree;
         this.server = server;
         this.host = host;
@@ -154,6 +157,8 @@ final class CommitLoop {
     private void run() {
         try {
             while (phases.awaitRequest()) {
+                long seq = logTree.transSeq();
+                long beganAt = host.clock().nanoTime();
                 workAhead();
                 phases.awaitCompany();
                 long excludedAt = host.clock().nanoTime();
@@ -168,6 +173,7 @@ final class CommitLoop {
                 }
                 assert !transactions.heldByThisThread()
                         : "the commit thread keeps a hold of transaction " + logTree.transSeq();
+                quiet.committed(seq, host.clock().nanoTime() - beganAt);
                 phases.open(logTree.transSeq());
                 excludedMs.add((host.clock().nanoTime() - excludedAt) / 1_000_000);
                 clean();
@@ -222,6 +228,8 @@ final class CommitLoop {
         assert !itemsWritten && next == null
                 : "transaction " + logTree.transSeq() + " has state of the commit before it";
         repeat("commit of transaction " + logTree.transSeq(), false, this::tryCommit);
+        // This is a step of its own, because the commit must not be sent again once it was answered.
+        repeat("flush after transaction " + logTree.transSeq(), false, server::flushForLeader);
         itemsWritten = false;
         lastCommitNanos = host.clock().nanoTime();
         written.increment();

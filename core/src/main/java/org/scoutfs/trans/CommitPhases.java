@@ -123,6 +123,20 @@ final class CommitPhases {
         }
     }
 
+    /** Starts the commit of this transaction. Returns false if it is over, under way or requested already. */
+    boolean requestUnlessBegun(long seq) {
+        lock.lock();
+        try {
+            if (phase != Phase.OPEN || requested || stopping || transactions.transSeq() != seq) {
+                return false;
+            }
+            requestIfOpen();
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /**
      * As {@link #request} by somebody who does not wait and will ask again: costs nothing while a commit is under way.
      */

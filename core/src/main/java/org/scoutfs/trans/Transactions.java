@@ -42,6 +42,7 @@ public final class Transactions implements LockTransactions {
     private final ThreadLocal<Hold> holds = ThreadLocal.withInitial(Hold::new);
     private final LogTreeWriter logTree;
     private final CommitPhases phases;
+    private final QuietCommit quiet;
     private final CommitLoop commits;
 
     private final Counter holdWaits;
@@ -73,7 +74,8 @@ public final class Transactions implements LockTransactions {
             Triggers triggers) {
         this.logTree = new LogTreeWriter(blocks, totalDataBlocks, counters);
         this.phases = new CommitPhases(this, host.clock(), counters);
-        this.commits = new CommitLoop(this, phases, logTree, server, host, counters, triggers);
+        this.quiet = new QuietCommit(this, phases, host.clock(), counters, triggers);
+        this.commits = new CommitLoop(this, phases, quiet, logTree, server, host, counters, triggers);
         this.holdWaits = counters.get("trans_hold_wait");
         this.dirtyMetaFull = counters.get("trans_commit_dirty_meta_full");
         this.metaAllocLow = counters.get("trans_commit_meta_alloc_low");
@@ -158,6 +160,7 @@ public final class Transactions implements LockTransactions {
         for (; ; ) {
             long seq = transSeq;
             if (enter(mine, allocating)) {
+                quiet.entered(transSeq);
                 return mine;
             }
             holdWaits.increment();
@@ -166,7 +169,7 @@ public final class Transactions implements LockTransactions {
         }
     }
 
-    /** As {@link #hold}, but null instead of waiting for a commit. */
+    /** As {@link #hold} for a caller who changes nothing, and null instead of waiting for a commit. */
     public @Nullable Hold tryHold(boolean allocating) throws FsException {
         Hold mine = holds.get();
         if (mine.isHeld()) {
@@ -268,6 +271,7 @@ public final class Transactions implements LockTransactions {
      * shut down. After a forced unmount nothing is written.
      */
     public void close() {
+        quiet.close();
         commits.close();
     }
 
@@ -370,6 +374,10 @@ public final class Transactions implements LockTransactions {
     /** Keeps new holders out; returns whether none are in. */
     boolean exclude() {
         return (holders.getAndUpdate(now -> now | PENDING) & ~PENDING) == 0;
+    }
+
+    boolean hasHolders() {
+        return (holders.get() & ~PENDING) != 0;
     }
 
     /** Whether the last holder has left since {@link #exclude}. */

@@ -7,6 +7,7 @@
  *       first.
  *   <li>{@link org.scoutfs.trans.CommitPhases}: how far a commit is, and waiting for it.
  *   <li>{@link org.scoutfs.trans.GroupCommit}: group commit: many callers of fsync share one commit.
+ *   <li>{@link org.scoutfs.trans.QuietCommit}: a commit soon after the last change.
  *   <li>{@link org.scoutfs.trans.CommitLoop}: the thread that commits, in the order of
  *       spec/engine/transactions.md#order-of-a-commit, until it succeeds.
  *   <li>{@link org.scoutfs.trans.LogTreeWriter}: the mount's log tree, block lists, bloom block, srch file and data
@@ -22,7 +23,8 @@
  * <pre>
  *   phase       holders   the commit thread
  *   AHEAD       in        inserts dirty items into the log tree and writes its blocks, a few times over, if there are many
- *   EXCLUSIVE   out       inserts the rest, writes the rest, sends the commit; then all that was dirty counts as clean
+ *   EXCLUSIVE   out       inserts the rest, writes the rest, sends the commit; then all that was dirty counts as clean.
+ *                         If the kernel module leads, it flushes the metadata device once more
  *   STABLE      out       opens the next transaction, unless the server did with the commit; fsync and whoever gives up a lock go on, sync
  *                         waits for the end
  *   OPEN        in        cleans up in the item cache, waits
@@ -50,7 +52,7 @@
  * Inside: the monitors of {@code LogTreeWriter} (bloom; srch) and of {@code DataAllocator}, none inside another, then
  * that of the {@code ListAllocator}, then those of the block cache. The lock of {@code CommitPhases} is a leaf: nothing
  * is called under it but {@code Transactions}' atomics, the clock, and what a {@link org.scoutfs.host.CallerThread}
- * does before and after a wait.
+ * does before and after a wait. The lock of {@code QuietCommit} comes before it.
  */
 @NullMarked
 package org.scoutfs.trans;

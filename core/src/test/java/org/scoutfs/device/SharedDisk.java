@@ -214,6 +214,18 @@ public final class SharedDisk implements AutoCloseable {
         private final Map<Operation, Failing> failing = new ConcurrentHashMap<>();
         private volatile boolean silent;
         private volatile boolean readOnly;
+        private final AtomicLong flushes = new AtomicLong();
+        private volatile boolean skipsFlushes;
+
+        /** From now on the flushes of this mount do not reach the disk. The kernel module sends none. */
+        public void skipFlushes() {
+            skipsFlushes = true;
+        }
+
+        /** Flushes of this mount that have succeeded. */
+        public long flushes() {
+            return flushes.get();
+        }
 
         /** This open says that it takes no writes. */
         public void setReadOnly() {
@@ -368,11 +380,15 @@ public final class SharedDisk implements AutoCloseable {
         @Override
         public void flush() throws IOException {
             check(Operation.FLUSH);
+            if (skipsFlushes) {
+                return;
+            }
             if (fails(Operation.FLUSH)) {
                 unstable.flushFailed(this);
                 throw new DeviceException(name, "flush", Errno.EIO, INJECTED);
             }
             unstable.flushed();
+            flushes.incrementAndGet();
         }
 
         @Override

@@ -25,6 +25,7 @@ import org.scoutfs.btree.BtreeReader;
 import org.scoutfs.btree.BtreeWriter;
 import org.scoutfs.client.LockService;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.counter.Triggers;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.BloomBlock;
@@ -44,8 +45,9 @@ class TransactionsTest {
 
     private final TestVolume volume = new TestVolume(1);
     private final TestServer server = new TestServer(volume, 200);
+    private final Triggers triggers = new Triggers();
     private final Transactions transactions =
-            new Transactions(server, volume.cache, () -> 1L << 20, volume.host, volume.counters);
+            new Transactions(server, volume.cache, () -> 1L << 20, volume.host, volume.counters, triggers);
     private final Caches caches = new Caches();
     private long seenFailures;
 
@@ -129,6 +131,8 @@ class TransactionsTest {
     }
 
     private void start() throws FsException {
+        // The tests move the clock, and name each commit that they expect.
+        triggers.arm(QuietCommit.TRIGGER_OFF);
         transactions.setParticipants(caches, caches);
         transactions.start();
         server.calls.clear();

@@ -14,6 +14,7 @@ final class DebugTree {
     private static final List<String> TRIGGERS = List.of("""
         block_remove_stale log_merge_force_finalize_ours srch_compact_logs_pad_safe srch_force_log_rotate
         srch_merge_stop_safe statfs_lock_purge reclaim_skip_finalize log_merge_force_partial alloc_fill_freed_list
+        trans_no_quiet_commit
         """.split("\\s+"));
 
     private DebugTree() {}

@@ -44,6 +44,13 @@ class RecoverTest(unittest.TestCase):
         self.assertEqual(wrong_files(out, SUMS), [])
         self.assertEqual(run(AGED, "extract", out)[0], 2)
 
+    def test_fails_if_the_files_cannot_be_synced(self) -> None:
+        with mock.patch("os.fsync", side_effect=OSError(5, "Input/output error")):
+            code, said = run(AGED, "extract", new_directory())
+        self.assertEqual(code, 2)
+        self.assertIn("cannot sync the extracted files", said)
+        self.assertNotIn("0 problems", said)
+
     def test_reads_inherited_states(self) -> None:
         inherited = [word for word in run(AGED, "states")[1].split() if word.startswith("retired/")]
         self.assertRegex(run(AGED, "check", "--state", inherited[-1])[1], r"^checked \d\d files .* 0 problems")

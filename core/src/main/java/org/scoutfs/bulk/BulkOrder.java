@@ -46,6 +46,8 @@ public enum BulkOrder {
     SET_TREE_ATTRIBUTES(22),
     /** Takes and answers nothing. It is an fsync of its directory that needs no lock of the kernel. */
     SYNC(23),
+    /** Takes and answers nothing. It is a syncfs(2) that reaches the daemon on every kernel, from any open file. */
+    SYNC_ALL(28),
     /** Takes nothing. The answer is for {@link Recalls#readTimes(MemorySegment)}. */
     READ_TIMES(24),
 
@@ -95,6 +97,14 @@ public enum BulkOrder {
             case REQUEST_STAGE, REQUEST_RELEASE, CANCEL, PIN, UNPIN -> true;
             default -> false;
         };
+    }
+
+    /**
+     * Whether the daemon commits before it answers. An agent works all the time. If its changes could be lost, each
+     * crash of the daemon would end the mount.
+     */
+    public boolean commits() {
+        return this == CHANGE_ATTRIBUTES || this == RECORD_FILES || this == REPLACE_RECORDS || this == RECORD_COPIES;
     }
 
     /** Whether it takes a {@link UserRequest}. */
@@ -168,6 +178,10 @@ public enum BulkOrder {
             case READ_TIMES -> new Recalls(vfs, who).writeReadTimes(out);
             case SYNC -> {
                 vfs.fsync(dir);
+                yield 0;
+            }
+            case SYNC_ALL -> {
+                vfs.syncfs();
                 yield 0;
             }
             case READ_FILES -> new NumberedFiles(vfs, who, in).read(out);

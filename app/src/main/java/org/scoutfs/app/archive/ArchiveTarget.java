@@ -59,7 +59,7 @@ public final class ArchiveTarget {
         }
 
         @Override
-        public void close() {
+        public void close() throws FsException {
             stores.close();
             volume.close();
         }

@@ -109,7 +109,7 @@ final class VolumeStores implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws FsException {
         volume.close();
     }
 }

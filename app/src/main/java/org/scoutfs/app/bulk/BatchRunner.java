@@ -18,6 +18,10 @@ public interface BatchRunner {
      */
     void run(BulkOrder order, MemorySegment in, MemorySegment out) throws FsException;
 
-    /** Gives back what it holds. */
-    default void close() {}
+    /**
+     * Makes the changes in a directory of this machine durable, and gives back what it holds.
+     *
+     * @throws FsException if they may be lost
+     */
+    default void close() throws FsException {}
 }

@@ -5,8 +5,10 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
@@ -87,6 +89,26 @@ final class Calls implements AutoCloseable {
     /** Devices of file systems that know nothing of offline blocks. */
     private final Set<Long> strangers = new HashSet<>();
 
+    /** A directory that stays open until its file system is synced. */
+    private record Entered(int fd, String path) {}
+
+    /** The first directory that was opened in each file system, by device; null if the caller changes nothing. */
+    private final @Nullable Map<Long, Entered> toSync;
+
+    /** For a caller who changes nothing. */
+    Calls() {
+        this(null);
+    }
+
+    private Calls(@Nullable Map<Long, Entered> toSync) {
+        this.toSync = toSync;
+    }
+
+    /** For a caller who makes changes. {@link #close} syncs each file system in which it has opened a directory. */
+    static Calls forChanges() {
+        return new Calls(new HashMap<>());
+    }
+
     private static long checked(long result) throws FsException {
         if (result < 0) {
             throw new FsException(Errno.of((int) -result));
@@ -109,7 +131,24 @@ final class Calls implements AutoCloseable {
     }
 
     int openDirectory(int dir, byte[] path) throws FsException {
-        return open(dir, path, OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY, 0);
+        int fd = open(dir, path, OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY, 0);
+        try {
+            syncAtEnd(fd, ByteText.decode(path));
+            return fd;
+        } catch (FsException e) {
+            close(fd);
+            throw e;
+        }
+    }
+
+    /** Has {@link #close} sync the file system of a directory, which may be one that is only pinned. */
+    void syncAtEnd(int dir, String path) throws FsException {
+        if (toSync != null) {
+            long device = stat(dir).device();
+            if (!toSync.containsKey(device)) {
+                toSync.put(device, new Entered(reopen(dir), path));
+            }
+        }
     }
 
     /** A descriptor of anything, also of a symbolic link, for its attributes. The caller closes it. */
@@ -122,7 +161,7 @@ final class Calls implements AutoCloseable {
         return (int) checked(OPENAT.call(HERE, pathOf(fd), OpenFlags.O_PATH | OpenFlags.O_CLOEXEC, 0));
     }
 
-    /** Opens a pinned regular file for reading. The caller closes it. */
+    /** Opens a pinned regular file or a directory for reading. The caller closes it. */
     int reopen(int fd) throws FsException {
         return (int) checked(OPENAT.call(HERE, pathOf(fd), OpenFlags.O_RDONLY | OpenFlags.O_CLOEXEC, 0));
     }
@@ -380,8 +419,19 @@ final class Calls implements AutoCloseable {
         return found;
     }
 
+    /** @throws FsException if the changes cannot be made durable */
     @Override
-    public void close() {
+    public void close() throws FsException {
         arena.close();
+        if (toSync == null) {
+            return;
+        }
+        try {
+            for (Entered directory : toSync.values()) {
+                IoctlFile.syncFileSystemOf(directory.fd, directory.path);
+            }
+        } finally {
+            toSync.values().forEach(directory -> close(directory.fd));
+        }
     }
 }

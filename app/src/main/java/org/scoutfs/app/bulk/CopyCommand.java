@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
             "Copy files and whole trees into or out of a mounted volume.%n",
             "The command keeps owners, times, permissions, ACLs, extended attributes, hard and symbolic links, devices"
                     + " and holes, as far as you may set them. It leaves alone what is there already and the same"
-                    + " (type, size, time of change), so after an interruption the same command goes on.%n"
+                    + " (type, size, time of change), so after an interruption the same command goes on. The copies"
+                    + " are synced when it ends.%n"
         },
         footer = {
             "",
@@ -37,6 +38,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs copy /home/project /mnt/archive/projects",
             "  scoutfs copy --verify /mnt/archive/projects/project /restored",
             "  scoutfs copy --offline=skip /mnt/archive /backup",
+            "  scoutfs copy --unpack backup.tar /mnt/archive/backup",
             "  zstdcat backup.tar.zst | scoutfs copy - /mnt/archive/backup"
         })
 public final class CopyCommand extends BulkCommand {
@@ -44,17 +46,17 @@ public final class CopyCommand extends BulkCommand {
             arity = "2..*",
             paramLabel = "SOURCE... DIR",
             hideParamSyntax = true,
-            description = "Copy each SOURCE into the directory DIR. A SOURCE is a file, a directory, an archive to"
-                    + " unpack (its name ends in .tar), or - for a tar stream on standard input.")
+            description = "Copy each SOURCE into the directory DIR. A SOURCE is a file, a directory, or - for a tar"
+                    + " stream on standard input.")
     private List<String> paths = List.of();
 
     @Option(names = "--verify", description = "Read every copy back and compare it.")
     private boolean verify;
 
-    @Option(
-            names = "--no-unpack",
-            description = "Copy each SOURCE as it is, also if it is named - or ends in .tar. Use this with patterns"
-                    + " such as *.")
+    @Option(names = "--unpack", description = "Take each SOURCE for a tar file, and copy the files that are in it.")
+    private boolean unpack;
+
+    @Option(names = "--no-unpack", description = "Take - for the name of a file. Use this with patterns such as *.")
     private boolean noUnpack;
 
     @Option(
@@ -69,9 +71,13 @@ public final class CopyCommand extends BulkCommand {
     void run() throws FsException, IOException {
         String end = paths.getLast();
         List<String> sources = paths.subList(0, paths.size() - 1);
+        if (unpack && noUnpack) {
+            throw mistake("give --unpack or --no-unpack, not both");
+        }
         if (!noUnpack) {
             DashArgument.requireUnambiguous(sources);
         }
+        BatchReport made;
         try (Target target = Target.open(end, verify, this);
                 Calls calls = new Calls();
                 SlowReads reads = new SlowReads(this::notice)) {
@@ -88,12 +94,12 @@ public final class CopyCommand extends BulkCommand {
                     }
                 }
             }
-            BatchReport made = target.finish();
+            made = target.finish();
             if (!left.text().isEmpty()) {
                 notice(left.text());
             }
-            row(made);
         }
+        row(made);
     }
 
     /** Says what will be waited for, or refuses it. */
@@ -152,7 +158,7 @@ public final class CopyCommand extends BulkCommand {
     }
 
     private boolean isArchive(String path) {
-        return !noUnpack && (path.equals("-") || path.endsWith(".tar") && !Files.isDirectory(NameText.path(path)));
+        return unpack || (!noUnpack && path.equals("-"));
     }
 
     /** Whether a source is a directory that the daemon can read for us: what is mounted in it, it would not see. */

@@ -39,7 +39,7 @@ final class LocalDirectory implements BatchRunner {
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment found = PageMemory.allocate(arena, BatchSender.BATCH_BYTES);
-    private final Calls calls = new Calls();
+    private final Calls calls = Calls.forChanges();
     private final LocalAttributes attributes = new LocalAttributes(calls);
     private final int top;
 
@@ -332,10 +332,10 @@ final class LocalDirectory implements BatchRunner {
     }
 
     @Override
-    public synchronized void close() {
+    public synchronized void close() throws FsException {
         unfinished.values().forEach(Calls::close);
         Calls.close(top);
-        calls.close();
         arena.close();
+        calls.close();
     }
 }

@@ -7,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.WalkReply;
@@ -72,8 +73,32 @@ public final class RemoveCommand extends BulkCommand {
     /** An argument, and the place that it named at the start. */
     private record Named(String given, Path path) {}
 
+    /** The directory above the trees. It stays open from one to the next, so that {@code remove *} syncs once. */
+    private static final class Parent implements AutoCloseable {
+        private String path = "";
+        private @Nullable VolumeDirectory open;
+
+        VolumeDirectory open(String wanted) throws FsException {
+            if (open == null || !path.equals(wanted)) {
+                close();
+                open = new VolumeDirectory(wanted);
+                path = wanted;
+            }
+            return open;
+        }
+
+        @Override
+        public void close() throws FsException {
+            VolumeDirectory last = open;
+            open = null;
+            if (last != null) {
+                last.close();
+            }
+        }
+    }
+
     @Override
-    void run() throws IOException {
+    void run() throws FsException, IOException {
         // All names are resolved first, since one of the trees may contain the working directory.
         List<Named> trees = new ArrayList<>();
         for (String given : directories) {
@@ -87,12 +112,14 @@ public final class RemoveCommand extends BulkCommand {
                 failed(given, Failures.errno(e), "");
             }
         }
-        for (Named tree : trees) {
-            if (!isStopped()) {
-                try {
-                    remove(tree.given, tree.path);
-                } catch (FsException e) {
-                    failed(tree.given, e);
+        try (Parent parent = new Parent()) {
+            for (Named tree : trees) {
+                if (!isStopped()) {
+                    try {
+                        remove(tree.given, tree.path, parent);
+                    } catch (FsException e) {
+                        failed(tree.given, e);
+                    }
                 }
             }
         }
@@ -114,7 +141,7 @@ public final class RemoveCommand extends BulkCommand {
         return kind == Errno.ENOTDIR ? "" : super.advice(kind);
     }
 
-    private void remove(String given, Path path) throws FsException, IOException {
+    private void remove(String given, Path path, Parent opened) throws FsException, IOException {
         if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             failed(given, Errno.ENOTDIR, "this is no directory; use rm");
             return;
@@ -127,16 +154,14 @@ public final class RemoveCommand extends BulkCommand {
         }
         Removed removed = new Removed(given);
         String above = NameText.of(parent);
-        try (VolumeDirectory tree = new VolumeDirectory(above)) {
-            tree.walk(BulkOrder.REMOVE, ByteText.encode(NameText.of(path.getFileName())), this, answer -> {
-                for (BulkEntry entry : answer.entries()) {
-                    String where = ByteText.decode(entry.data().toArray(ValueLayout.JAVA_BYTE));
-                    failed(above + "/" + where + ByteText.decode(entry.name()), Errno.of(entry.errno()), "");
-                }
-                removed.add(answer);
-                done(answer.files() + answer.directories());
-            });
-        }
+        opened.open(above).walk(BulkOrder.REMOVE, ByteText.encode(NameText.of(path.getFileName())), this, answer -> {
+            for (BulkEntry entry : answer.entries()) {
+                String where = ByteText.decode(entry.data().toArray(ValueLayout.JAVA_BYTE));
+                failed(above + "/" + where + ByteText.decode(entry.name()), Errno.of(entry.errno()), "");
+            }
+            removed.add(answer);
+            done(answer.files() + answer.directories());
+        });
         row(removed);
     }
 

@@ -58,8 +58,8 @@ final class RestoredTree implements AutoCloseable {
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment buffer = PageMemory.allocate(arena, BUFFER_BYTES);
-    private final Calls calls = new Calls();
-    private final LocalAttributes attributes = new LocalAttributes(calls);
+    private final Calls calls;
+    private final LocalAttributes attributes;
     private final HardLinks links = new HardLinks();
     private final EarlierFiles files;
     private final String into;
@@ -93,6 +93,8 @@ final class RestoredTree implements AutoCloseable {
         this.files = files;
         this.into = into;
         this.mode = mode;
+        this.calls = mode.dryRun() ? new Calls() : Calls.forChanges();
+        this.attributes = new LocalAttributes(calls);
         this.present = new PresentContents(calls, files, buffer);
         this.made = made;
         this.report = report;
@@ -262,6 +264,8 @@ final class RestoredTree implements AutoCloseable {
             } else if (difference != null) {
                 notes.accept(mode.force() ? NameNote.RESET : difference, shown(parent, item.name()));
             }
+            // It may be a mount point.
+            calls.syncAtEnd(fd, shown(parent, item.name()));
             Directory dir = new Directory(
                     fd,
                     parent.pathOf(item.name()) + "/",
@@ -496,10 +500,10 @@ final class RestoredTree implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws FsException {
         later.close();
         Calls.close(top);
-        calls.close();
         arena.close();
+        calls.close();
     }
 }

@@ -58,8 +58,12 @@ final class RetainedFiles {
                 if (there.ino() != ino || !there.isRegular()) {
                     throw new FsException(Errno.ESTALE);
                 }
-                try (IoctlFile file = IoctlFile.open("/proc/self/fd/" + fd, OpenFlags.O_RDONLY)) {
+                IoctlFile file = IoctlFile.open("/proc/self/fd/" + fd, OpenFlags.O_RDONLY);
+                try {
                     file.setAttrX(RETENTION);
+                } finally {
+                    // One sync at the end of the restore serves all files.
+                    file.closeWithoutSync();
                 }
             } finally {
                 Calls.close(fd);

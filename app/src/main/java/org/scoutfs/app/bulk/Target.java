@@ -360,13 +360,17 @@ final class Target implements AutoCloseable {
         levels.forEach(level -> batch.add(BulkEntry.enter(level.name)));
     }
 
+    /** The copies are durable when this returns. */
     @Override
-    public void close() {
+    public void close() throws FsException {
         sender.close();
-        if (renames != null && !renames.equals(runner)) {
-            renames.close();
-        }
-        runner.close();
         arena.close();
+        try {
+            if (renames != null && !renames.equals(runner)) {
+                renames.close();
+            }
+        } finally {
+            runner.close();
+        }
     }
 }

@@ -77,8 +77,8 @@ public final class VolumeDirectory implements BatchRunner, AutoCloseable {
     }
 
     @Override
-    public void close() {
-        directory.close();
+    public void close() throws FsException {
         arena.close();
+        directory.syncAndClose();
     }
 }

@@ -130,7 +130,7 @@ final class VolumeSource implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws FsException {
         Calls.close(top);
         tree.close();
     }

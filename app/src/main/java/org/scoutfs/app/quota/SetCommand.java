@@ -94,7 +94,6 @@ final class SetCommand extends CommandWithHelp implements Callable<Integer> {
             Limits limits = new Limits(store, rules, QuotaSum.read(mount::xattrTotals));
             boolean limited = set(limits, rules, owner, QuotaRule.OP_DATA, size);
             limited |= set(limits, rules, owner, QuotaRule.OP_INODE, files);
-            mount.fsync();
             if (limited) {
                 warnOfSums(mount);
             }

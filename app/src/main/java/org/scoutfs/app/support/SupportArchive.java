@@ -1,7 +1,6 @@
 package org.scoutfs.app.support;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +42,8 @@ final class SupportArchive implements AutoCloseable {
     private final String folder;
     private final long seconds;
     private final UnaryOperator<String> obscured;
-    private final OutputStream tar;
+    private final FileChannel channel;
+    private final GZIPOutputStream tar;
     private final List<String> report = new ArrayList<>();
 
     /** Something that is taken. What was added within its time stays. */
@@ -66,7 +66,7 @@ final class SupportArchive implements AutoCloseable {
         this.folder = folder;
         this.seconds = seconds;
         this.obscured = obscured;
-        FileChannel channel = FileChannel.open(
+        this.channel = FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -160,12 +160,15 @@ final class SupportArchive implements AutoCloseable {
         return text + "\0".repeat(length - text.length());
     }
 
-    /** Completes the file. */
+    /** Completes the file, and syncs it. */
     @Override
     public synchronized void close() throws IOException {
         add("report.txt", String.join("\n", report) + "\n");
         tar.write(new byte[2 * BLOCK]);
-        tar.close();
+        try (tar) {
+            tar.finish();
+            channel.force(true);
+        }
     }
 
     /** Nothing is left of it. */

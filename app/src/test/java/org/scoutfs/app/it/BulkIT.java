@@ -105,6 +105,18 @@ class BulkIT {
     }
 
     @Test
+    void aTarFileIsNotUnpackedOverTheOtherSources() throws Exception {
+        Path source = Files.createDirectories(root.resolve("saved/source"));
+        Path into = Files.createDirectories(root.resolve("saved/into"));
+        in(source, "echo old > notes; tar -cf saved.tar notes; echo present > notes");
+
+        succeeds("copy", source + "/notes", source + "/saved.tar", into.toString());
+
+        assertThat(into.resolve("notes")).hasContent("present");
+        assertThat(into.resolve("saved.tar")).hasSameBinaryContentAs(source.resolve("saved.tar"));
+    }
+
+    @Test
     void namesThatEndInTarCanBeCopiedAsTheyAre() throws Exception {
         Path source = Files.createDirectories(root.resolve("tars/source"));
         Path into = Files.createDirectories(root.resolve("tars/into"));
@@ -315,7 +327,7 @@ class BulkIT {
         Path into = Files.createDirectories(root.resolve("unpacked"));
         for (String format : List.of("posix", "gnu")) {
             in(dir, "tar --format=%s --xattrs -cf %s.tar packed".formatted(format, format));
-            succeeds("copy", "--verify", dir.resolve(format + ".tar").toString(), into.toString());
+            succeeds("copy", "--verify", "--unpack", dir.resolve(format + ".tar").toString(), into.toString());
             assertThat(facts(into.resolve("packed"))).isEqualTo(facts(dir.resolve("packed")));
             assertThat(run("remove", into.resolve("packed").toString()).exitCode())
                     .isZero();
@@ -323,7 +335,7 @@ class BulkIT {
         in(dir, "cat posix.tar | " + String.join(" ", quoted("copy", "-", into.toString())));
         assertThat(facts(into.resolve("packed"))).isEqualTo(facts(dir.resolve("packed")));
         in(dir, "tar -P --transform 's,^,../../,' -cf evil.tar posix.tar");
-        assertThat(run("copy", dir.resolve("evil.tar").toString(), into.toString())
+        assertThat(run("copy", "--unpack", dir.resolve("evil.tar").toString(), into.toString())
                         .output())
                 .contains("leads out");
     }

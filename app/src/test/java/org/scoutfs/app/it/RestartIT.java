@@ -42,6 +42,8 @@ class RestartIT {
         lost-write      | exclusive,transport=device
         lost-in-restart | transport=auto
         lost-mode       | transport=auto
+        commands        | transport=auto
+        moved           | transport=auto
         defect          | transport=auto
         given-up        | exclusive
         """)

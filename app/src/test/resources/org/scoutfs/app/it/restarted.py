@@ -1,10 +1,12 @@
 """Programs on a mount whose daemon is replaced: restarted.py STORY MOUNT META COMMAND..., where COMMAND is scoutfs."""
+import ctypes
 import errno
 import fcntl
 import glob
 import mmap
 import os
 import signal
+import struct
 import subprocess
 import sys
 import tempfile
@@ -12,6 +14,7 @@ import time
 
 story, mount, meta, *command = sys.argv[1:]
 CONTENTS = os.urandom(100000)
+RELEASE, STAGE = 0x4018E803, 0x4020E804
 NAMES = {f"{i:0200}" for i in range(1000)}
 
 
@@ -64,6 +67,12 @@ def commit():
     error_of(os.fsync, fd)
     os.fsync(fd)
     os.close(fd)
+
+
+def no_quiet_commit():
+    """This daemon does not commit just because the mount falls quiet."""
+    with open(control.replace("/run/scoutfs/", "/run/scoutfs-debug/") + "/trigger/trans_no_quiet_commit", "w") as trigger:
+        trigger.write("1")
 
 
 def kill():
@@ -128,6 +137,7 @@ def on_purpose():
     held_through(restart)
     assert fact("mount_options/data_prealloc_blocks") == "4096"
 
+    no_quiet_commit()
     unsynced = create("unsynced")
     mapping = mmap.mmap(unsynced, len(CONTENTS))
     mapping[:5] = b"store"
@@ -148,6 +158,7 @@ def on_purpose():
 
 
 def goes_on_after_a_loss():
+    no_quiet_commit()
     synced, written, mapped, closed = files = [create(f"file{i}", b"synced") for i in range(4)]
     mapping = mmap.mmap(mapped, 0)
     commit()
@@ -186,6 +197,7 @@ def crashes():
     held_through(kill)
 
     # None of these leaves a change to lose.
+    no_quiet_commit()
     overwritten = create("overwritten")
     os.close(create("released"))
     with open(meta + ".staged", "wb") as file:
@@ -194,8 +206,12 @@ def crashes():
     commit()
     overwrite_without_commit(overwritten)
     os.close(os.open("overwritten", os.O_WRONLY))
-    succeed("release", "-V", version, mount + "/released")
-    succeed("stage", "-V", version, meta + ".staged", mount + "/released")
+    # The commands would sync.
+    released = os.open("released", os.O_RDWR)
+    staged = ctypes.create_string_buffer(CONTENTS)
+    fcntl.ioctl(released, RELEASE, struct.pack("=QQQ", 0, 1 << 20, int(version)))
+    fcntl.ioctl(released, STAGE, struct.pack("=QQQii", int(version), ctypes.addressof(staged), 0, len(CONTENTS), 0))
+    os.close(released)
     succeed("usage", mount)
 
     kill()
@@ -205,7 +221,62 @@ def crashes():
     os.fsync(overwritten)
 
 
+def source():
+    """A directory of twenty files in another file system."""
+    path = os.path.dirname(meta) + "/source"
+    os.mkdir(path)
+    for i in range(20):
+        os.close(create(f"{path}/{i}"))
+    return path
+
+
+def keeps_source_through_a_crash():
+    kill()
+    assert "no change was lost" in fact("troubles"), fact("troubles")
+    assert [read(f"source/{i}") for i in range(20)] == [CONTENTS] * 20
+
+
+def moved():
+    """mv does not sync. The commit that follows it comes long before that of the timer."""
+    subprocess.run(["mv", source(), mount], check=True)
+    last_change = max(int(succeed("stat", "-s", "meta_seq", f"{mount}/{name}")) for name in (".", "source"))
+    until(lambda: int(succeed("statfs", "-s", "committed_seq", "-p", mount)) >= last_change)
+    assert fact("counters/trans_commit_quiet") != "0"
+    keeps_source_through_a_crash()
+
+
+def commands():
+    """Each command syncs its changes, and one that changes nothing does not."""
+    no_quiet_commit()
+
+    def syncs(*words):
+        before = int(fact("counters/trans_commit_sync_fs"))
+        succeed(*words)
+        return int(fact("counters/trans_commit_sync_fs")) - before
+
+    for name in ("a", "b", "c"):
+        os.makedirs(f"tree/{name}")
+        os.close(create(name, CONTENTS[:8192]))
+    os.close(create("empty", b""))
+    os.close(create(meta + ".staged", CONTENTS[:8192]))
+    version = succeed("stat", "-s", "data_version", mount + "/a").strip()
+    rule = "2 1,L,- 4711,U,S 0,L,- D 4000 -"
+    assert syncs("release", "-V", version, mount + "/a") == 1
+    assert syncs("stage", "-V", version, meta + ".staged", mount + "/a") == 1
+    assert syncs("move-blocks", "-f", "0", "-l", "4096", "-t", "8192", mount + "/b", mount + "/c") == 1
+    assert syncs("setattr", "-V", "7", "-s", "4096", "-o", mount + "/empty") == 1
+    assert syncs("quota-add", "-p", mount, "-r", rule) == 1
+    assert syncs("quota-del", "-p", mount, "-r", rule) == 1
+    assert syncs("quota", "set", "-p", mount, "--user", "4711", "--files", "5") == 1
+    assert syncs("remove", *(f"{mount}/tree/{name}" for name in "abc")) == 1
+    assert syncs("usage", mount) == 0
+    assert syncs("copy", mount + "/c", os.path.dirname(meta)) == 0
+    assert syncs("copy", "--verify", source(), mount) >= 1
+    keeps_source_through_a_crash()
+
+
 def shuts_down(change):
+    no_quiet_commit()
     fd = create("synced")
     commit()
     change(fd)
@@ -223,6 +294,7 @@ def shuts_down(change):
 
 
 def loss_amid_a_restart():
+    no_quiet_commit()
     fd = create("synced")
     os.chdir("/")
     old = fact("pid")
@@ -285,4 +357,4 @@ control = next(os.path.dirname(path) for path in glob.glob("/run/scoutfs/f.*/mou
 os.chdir(mount)
 {"on-purpose": on_purpose, "crashes": crashes, "lossy": goes_on_after_a_loss, "defect": defect, "releases": releases,
  "lost-write": lambda: shuts_down(lambda fd: os.write(fd, b"more")), "lost-mode": lambda: shuts_down(lambda fd: os.fchmod(fd, 0o600)),
- "lost-in-restart": loss_amid_a_restart, "given-up": given_up}[story]()
+ "lost-in-restart": loss_amid_a_restart, "given-up": given_up, "commands": commands, "moved": moved}[story]()

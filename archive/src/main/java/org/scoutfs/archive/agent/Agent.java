@@ -123,7 +123,7 @@ public final class Agent {
     }
 
     private boolean work(Volume volume) throws FsException, IOException, InterruptedException {
-        try (volume;
+        try (Closing _ = () -> close(volume);
                 MailboxThread asked = new MailboxThread(host, signal::isStopped)) {
             End end;
             boolean last;
@@ -135,6 +135,23 @@ public final class Agent {
                 last |= signal.isStopped() && !reported.isEmpty();
             } while (end == End.RENEWED && !last);
             return end != End.INCOMPLETE;
+        }
+    }
+
+    @FunctionalInterface
+    private interface Closing extends AutoCloseable {
+        @Override
+        void close() throws FsException;
+    }
+
+    /** A single run fails if its work cannot be synced. A service outlives its mount, and does lost work again. */
+    private void close(Volume volume) throws FsException {
+        try {
+            volume.close();
+        } catch (FsException e) {
+            if (!options.isService()) {
+                throw e;
+            }
         }
     }
 

@@ -140,7 +140,7 @@ public final class ContentsScrub implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws FsException {
         volume.close();
     }
 }

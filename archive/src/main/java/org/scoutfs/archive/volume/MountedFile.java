@@ -154,12 +154,13 @@ final class MountedFile implements VolumeFile {
         }
     }
 
+    /** The volume syncs the changes when it is closed. */
     @Override
     public void close() {
         if (Closes.OF_HOST == null) {
-            file.close();
+            file.closeWithoutSync();
         } else {
-            Closes.OF_HOST.close(ino, file::close);
+            Closes.OF_HOST.close(ino, file::closeWithoutSync);
         }
     }
 }

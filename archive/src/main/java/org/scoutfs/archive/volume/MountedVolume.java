@@ -406,7 +406,7 @@ public final class MountedVolume implements Volume {
     }
 
     @Override
-    public void close() {
-        root.close();
+    public void close() throws FsException {
+        root.syncAndClose();
     }
 }

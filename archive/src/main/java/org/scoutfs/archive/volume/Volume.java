@@ -325,8 +325,9 @@ public interface Volume extends AutoCloseable {
     /** Whether the mount answers at all. */
     boolean isAlive();
 
+    /** @throws FsException if changes that were made through a mounted volume cannot be made durable */
     @Override
-    void close();
+    void close() throws FsException;
 
     /** How a file is opened. */
     enum Access {

@@ -16,6 +16,7 @@ import errno
 import functools
 import hashlib
 import hmac
+import importlib
 import io
 import itertools
 import os
@@ -533,6 +534,20 @@ class Target:
         if not stat.S_ISLNK(inode.mode):
             os.chmod(name, inode.mode & (0o7777 if root else 0o1777))
 
+    def sync(self) -> None:
+        """Makes all files durable. syncfs does not reach every FUSE daemon, but that of ScoutFS commits everything for an fsync."""
+        try:
+            ctypes = importlib.import_module("ctypes")
+            if ctypes.CDLL(None, use_errno=True).syncfs(self.top):
+                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        except (ImportError, AttributeError):
+            os.sync()
+        try:
+            os.fsync(self.top)
+        except OSError as error:
+            if error.errno != errno.EINVAL:
+                raise
+
 
 def recover(catalog: Catalog, wanted: bytes, target: Target | None) -> None:
     """Reads the files in the order of the store, so that each pack is opened once."""
@@ -563,6 +578,10 @@ def recover(catalog: Catalog, wanted: bytes, target: Target | None) -> None:
         for ino, path in db.execute("SELECT ino, path FROM directories WHERE rowid > 1 ORDER BY rowid DESC"):
             with going_on(report, path):
                 target.set_attributes(path, catalog.inode(int(ino)))
+        try:
+            target.sync()
+        except OSError as error:
+            raise Fatal(f"cannot sync the extracted files, so they may be lost: {error.strerror}") from error
 
 
 def moment(text: str) -> float:

@@ -187,6 +187,7 @@ public final class Failures {
     public static Errno errno(Exception e) {
         return switch (e) {
             case FsException fs -> fs.errno();
+            case UnsyncedException unsynced -> unsynced.errno();
             case DeviceException device -> device.errno();
             case NoSuchFileException _ -> Errno.ENOENT;
             case NotDirectoryException _ -> Errno.ENOTDIR;

@@ -98,6 +98,7 @@ public final class FileCalls {
             MemorySegment.copy(bytes, 0, memory, JAVA_BYTE, 0, bytes.length);
             long nameAt = arena.allocateFrom(name).address();
             SystemCalls.checked(FSETXATTR.call(file.fd(), nameAt, memory.address(), bytes.length, 0, 0, 0));
+            file.changed();
         }
     }
 
@@ -121,6 +122,7 @@ public final class FileCalls {
         try (Arena arena = Arena.ofConfined()) {
             SystemCalls.checked(
                     FREMOVEXATTR.call(file.fd(), arena.allocateFrom(name).address()));
+            file.changed();
         } catch (FsException e) {
             if (e.errno() != Errno.ENODATA) {
                 throw e;

@@ -6,9 +6,12 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.command.UnsyncedException;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
@@ -41,6 +44,9 @@ import org.scoutfs.vfs.VolumeDetails.StatfsMore;
  *
  * <p>Failures carry the errno of the ioctl and no text. Lists hold at most {@code limit} entries and are empty at the
  * end. A list that does not go on from the place that was asked for is an EIO.
+ *
+ * <p>Changes are durable when {@link #close} returns, so that no command can report success before that. Changes to the
+ * files of {@link #openInode} count as changes of the file that has opened them: one sync serves them all.
  */
 public final class IoctlFile implements AutoCloseable {
     /**
@@ -61,8 +67,16 @@ public final class IoctlFile implements AutoCloseable {
 
     private final int fd;
 
-    private IoctlFile(int fd) {
+    /** Whether a change was made since the last sync. The files of {@link #openInode} share it with their opener. */
+    private final AtomicBoolean unsynced;
+
+    /** The path that this file was opened by; null if {@link #close} leaves the sync to another file. */
+    private final @Nullable String path;
+
+    private IoctlFile(int fd, AtomicBoolean unsynced, @Nullable String path) {
         this.fd = fd;
+        this.unsynced = unsynced;
+        this.path = path;
     }
 
     /**
@@ -77,8 +91,12 @@ public final class IoctlFile implements AutoCloseable {
 
     /** As {@link #open(String, int)}, with the mode of a file that O_CREAT makes. */
     public static IoctlFile open(String path, int flags, int mode) throws FsException {
+        return new IoctlFile(descriptor(path, flags, mode), new AtomicBoolean(), path);
+    }
+
+    private static int descriptor(String path, int flags, int mode) throws FsException {
         try {
-            return new IoctlFile(SystemCalls.open(path, flags | OpenFlags.O_CLOEXEC, mode));
+            return SystemCalls.open(path, flags | OpenFlags.O_CLOEXEC, mode);
         } catch (FsException e) {
             String advice = MountAdvice.of(e.errno());
             throw new FsException(
@@ -88,9 +106,13 @@ public final class IoctlFile implements AutoCloseable {
         }
     }
 
-    /** A new file without a name on the volume of {@code directory}, for reading and writing; see {@link #link}. */
+    /**
+     * A new file without a name on the volume of {@code directory}, for reading and writing; see {@link #link}. It is
+     * not synced when it is closed.
+     */
     public static IoctlFile temporary(String directory, int mode) throws FsException {
-        return open(directory, OpenFlags.O_RDWR | OpenFlags.O_TMPFILE, mode);
+        int fd = descriptor(directory, OpenFlags.O_RDWR | OpenFlags.O_TMPFILE, mode);
+        return new IoctlFile(fd, new AtomicBoolean(), null);
     }
 
     /**
@@ -103,7 +125,8 @@ public final class IoctlFile implements AutoCloseable {
         // struct file_handle: handle_bytes u32 @0, handle_type s32 @4, handle @8
         try (Argument handle = new Argument(fd, 8 + HANDLE_BYTES)) {
             handle.put32(0, HANDLE_BYTES).put32(4, HANDLE_INO).put64(8, ino);
-            return new IoctlFile(SystemCalls.openByHandle(fd, handle.struct(), flags | OpenFlags.O_CLOEXEC));
+            int opened = SystemCalls.openByHandle(fd, handle.struct(), flags | OpenFlags.O_CLOEXEC);
+            return new IoctlFile(opened, unsynced, null);
         }
     }
 
@@ -128,7 +151,7 @@ public final class IoctlFile implements AutoCloseable {
 
     /** Some or all of {@code src}; how many bytes. */
     public int write(long offset, MemorySegment src) throws FsException {
-        return (int) SystemCalls.pwrite(fd, src, offset);
+        return changed((int) SystemCalls.pwrite(fd, src, offset));
     }
 
     /** Of a regular file, in bytes. Moves the file position, which nobody here uses. */
@@ -140,8 +163,86 @@ public final class IoctlFile implements AutoCloseable {
         SystemCalls.fsync(fd);
     }
 
+    /**
+     * Makes all changes in the file system of an open file durable, whichever file system that is.
+     *
+     * @param path names the file in the error
+     */
+    public static void syncFileSystemOf(int fd, String path) throws FsException {
+        try {
+            if (!syncByDaemon(fd)) {
+                SystemCalls.syncfs(fd);
+                fsyncIfSupported(fd);
+            }
+        } catch (FsException e) {
+            throw new FsException(
+                    e.errno(),
+                    "cannot sync the file system of '" + path + "', so the changes may be lost: "
+                            + Failures.text(e.errno()),
+                    new Advice("keep the originals, and run the command again when that file system works"));
+        }
+    }
+
+    /**
+     * Returns false if this is no mount of this project. The system calls will not do for those: syncfs does not reach
+     * the daemon on every kernel, and fsync waits for a writer that may itself wait for the caller to stage the file.
+     */
+    private static boolean syncByDaemon(int fd) throws FsException {
+        try (Argument a = new Argument(fd, 40)) {
+            a.put32(32, BulkOrder.SYNC_ALL.number()).put32(36, fd).call(IoctlNumbers.BULK);
+            return true;
+        } catch (FsException e) {
+            if (UNKNOWN.contains(e.errno())) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Other FUSE file systems hear of an fsync, but not of a syncfs. */
+    private static void fsyncIfSupported(int fd) throws FsException {
+        try {
+            SystemCalls.fsync(fd);
+        } catch (FsException e) {
+            if (e.errno() != Errno.EINVAL) {
+                throw e;
+            }
+        }
+    }
+
+    /** A change was made that is not durable yet. */
+    void changed() {
+        unsynced.set(true);
+    }
+
+    private int changed(int result) {
+        changed();
+        return result;
+    }
+
+    /** @throws UnsyncedException if there are changes, and they cannot be made durable */
     @Override
     public void close() {
+        try {
+            syncAndClose();
+        } catch (FsException e) {
+            throw new UnsyncedException(e);
+        }
+    }
+
+    /** As {@link #close}, for a caller who deals with the failure. The file is closed even then. */
+    public void syncAndClose() throws FsException {
+        try {
+            if (path != null && unsynced.getAndSet(false)) {
+                syncFileSystemOf(fd, path);
+            }
+        } finally {
+            closeWithoutSync();
+        }
+    }
+
+    /** Closes a file that has no changes, or whose changes the caller syncs in another way. */
+    public void closeWithoutSync() {
         SystemCalls.close(fd);
     }
 
@@ -176,6 +277,7 @@ public final class IoctlFile implements AutoCloseable {
     public void resizeDevices(long totalMetaBlocks, long totalDataBlocks) throws FsException {
         try (Argument a = new Argument(fd, 16)) {
             a.put64(0, totalMetaBlocks).put64(8, totalDataBlocks).call(IoctlNumbers.RESIZE_DEVICES);
+            changed();
         }
     }
 
@@ -207,6 +309,7 @@ public final class IoctlFile implements AutoCloseable {
         try (Argument a = new Argument(fd, IoctlEntries.ATTR_X_BYTES)) {
             IoctlEntries.putAttrX(a.struct(), attributes);
             a.call(IoctlNumbers.SET_ATTR_X);
+            changed();
         }
     }
 
@@ -218,12 +321,14 @@ public final class IoctlFile implements AutoCloseable {
             a.put64(24, ctime.seconds()).put32(32, ctime.nanos());
             a.put32(36, crtime.nanos()).put64(40, crtime.seconds());
             a.call(IoctlNumbers.SETATTR_MORE);
+            changed();
         }
     }
 
     public void release(long offset, long length, long dataVersion) throws FsException {
         try (Argument a = new Argument(fd, 24)) {
             a.put64(0, offset).put64(8, length).put64(16, dataVersion).call(IoctlNumbers.RELEASE);
+            changed();
         }
     }
 
@@ -239,7 +344,7 @@ public final class IoctlFile implements AutoCloseable {
                 a.buffer(8, contents.byteSize()).copyFrom(contents);
             }
             a.put64(0, dataVersion).put64(16, offset).put32(24, Math.toIntExact(contents.byteSize()));
-            return a.call(IoctlNumbers.STAGE);
+            return changed(a.call(IoctlNumbers.STAGE));
         }
     }
 
@@ -247,6 +352,7 @@ public final class IoctlFile implements AutoCloseable {
         try (Argument a = new Argument(fd, 32)) {
             a.put64(0, offset).put64(8, length).put64(16, dataVersion).put64(24, flags);
             a.call(IoctlNumbers.PUNCH_OFFLINE);
+            changed();
         }
     }
 
@@ -257,6 +363,7 @@ public final class IoctlFile implements AutoCloseable {
             a.put64(0, from.fd).put64(8, fromOffset).put64(16, length).put64(24, toOffset);
             a.put64(32, dataVersion).put64(40, flags);
             a.call(IoctlNumbers.MOVE_BLOCKS);
+            changed();
         }
     }
 
@@ -438,7 +545,9 @@ public final class IoctlFile implements AutoCloseable {
         try (Argument a = new Argument(fd, 40)) {
             a.put64(0, in.address()).put64(8, in.byteSize()).put64(16, out.address());
             a.put64(24, out.byteSize()).put32(32, order.number()).put32(36, fd);
-            return a.call(IoctlNumbers.BULK);
+            int bytes = a.call(IoctlNumbers.BULK);
+            // The daemon commits the orders of users, too.
+            return order.changes() && !order.commits() && !order.isOfUsers() ? changed(bytes) : bytes;
         }
     }
 
@@ -485,6 +594,7 @@ public final class IoctlFile implements AutoCloseable {
         try (Argument a = new Argument(fd, QuotaRule.SIZE)) {
             rule.write(a.struct(), 0);
             a.call(command);
+            changed();
         }
     }
 }

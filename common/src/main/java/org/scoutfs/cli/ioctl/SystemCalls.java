@@ -22,6 +22,7 @@ final class SystemCalls {
     private static final CFunction PWRITE = CFunction.ofLong("pwrite");
     private static final CFunction LSEEK = CFunction.ofLong("lseek");
     private static final CFunction FSYNC = CFunction.ofInt("fsync");
+    private static final CFunction SYNCFS = CFunction.ofInt("syncfs");
 
     private SystemCalls() {}
 
@@ -67,6 +68,10 @@ final class SystemCalls {
 
     static void fsync(int fd) throws FsException {
         checked(FSYNC.call(fd));
+    }
+
+    static void syncfs(int fd) throws FsException {
+        checked(SYNCFS.call(fd));
     }
 
     /** The result of a call, or its errno thrown. */

@@ -22,15 +22,7 @@ final class BulkIoctls {
                 && order != BulkOrder.RELEASE_FILES
                 && order != BulkOrder.STAGE_FILES
                 && order != BulkOrder.STAGE_AND_MARK
-                && !commits(order);
-    }
-
-    /** An agent works all the time. If its changes could be lost, each crash of the daemon would end the mount. */
-    private static boolean commits(BulkOrder order) {
-        return order == BulkOrder.CHANGE_ATTRIBUTES
-                || order == BulkOrder.RECORD_FILES
-                || order == BulkOrder.REPLACE_RECORDS
-                || order == BulkOrder.RECORD_COPIES;
+                && !order.commits();
     }
 
     /**
@@ -43,7 +35,7 @@ final class BulkIoctls {
             c.descriptors().checkWritable(c.u32(36), c.ino());
         } catch (FsException e) {
             if (e.errno() != Errno.EOPNOTSUPP
-                    || !commits(order)
+                    || !order.commits()
                     || !c.isAdministrator()
                     || !c.descriptors().hasWritable(c.ino(), false)) {
                 throw e;
@@ -87,7 +79,7 @@ final class BulkIoctls {
         if (stages) {
             BatchBuffers.giveBack(buffer);
         }
-        if (commits(order)) {
+        if (order.commits()) {
             c.vfs().fsync(Vfs.ROOT_INO);
         }
         c.memory().write(c.u64(16), out.asSlice(0, used));

@@ -100,7 +100,7 @@ class IoctlRightsTest {
             case STAGE_FILES, STAGE_AND_MARK, WAITING_PROGRAMS, OFFLINE_SIBLINGS, READ_TIMES -> "inode numbers";
             case GET_TREE_ATTRIBUTES, SET_TREE_ATTRIBUTES -> "names";
             case QUOTA_REPORT -> "quota owner";
-            case WRITE, VERIFY, SURVEY, READ, REMOVE, SYNC -> "names";
+            case WRITE, VERIFY, SURVEY, READ, REMOVE, SYNC, SYNC_ALL -> "names";
             case READ_FILES,
                     RECORD_FILES,
                     REPLACE_RECORDS,

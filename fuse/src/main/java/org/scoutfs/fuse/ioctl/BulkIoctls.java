@@ -63,8 +63,8 @@ final class BulkIoctls {
         if (order.needsWritablePlace()) {
             checkWritable(c, order);
         }
-        // The paths of a user's request mean what they mean to open(2), also for root.
-        CallerNames names = c.isAdministrator() && !order.isOfUsers()
+        // The paths of a user's request mean what they mean to open(2), also for root. A sync has no paths.
+        CallerNames names = order == BulkOrder.SYNC_ALL || c.isAdministrator() && !order.isOfUsers()
                 ? CallerNames.UNCOVERED
                 : CallerNames.without(c.vfs(), c.descriptors().mountPoints(c.u32(36), c.ino()));
         boolean stages = order == BulkOrder.STAGE_FILES || order == BulkOrder.STAGE_AND_MARK;

@@ -49,6 +49,21 @@ class ModuleLeaderFlushTest {
         assertThat(flushesOfTwentySyncs(true)).isEqualTo(40);
     }
 
+    @Test
+    void aSecondFlushThatFailsIsRepeatedBeforeTheSyncReturns() throws Exception {
+        try (Cluster cluster = new Cluster(seed, 1)) {
+            Node client = mount(cluster, true).getLast();
+            SharedDisk.Opened meta = client.devices().getFirst();
+            long before = meta.flushes();
+            meta.fail(SharedDisk.Operation.FLUSH, 2);
+
+            writeAndSync(cluster, client, "file");
+
+            assertThat(client.get().counters().get("trans_commit_failed").get()).isOne();
+            assertThat(meta.flushes() - before).isEqualTo(2);
+        }
+    }
+
     /** The disk loses each page that was not flushed only half of the time. */
     @RepeatedTest(4)
     void aSyncedFileSurvivesAPowerFailure() throws Exception {

@@ -217,8 +217,7 @@ def many_waiters(cluster: Cluster) -> None:
     for mount in (1, 2):
         paths = cluster.paths("crowd")
         a, fa = holder(paths[0], "flock")
-        full = mount == 2 and "transport io_uring" in cluster.log(mount)
-        expect(a(crowd, paths[mount], fa, 600), {"ok", "ENOLCK"} if full else {"ok"}, "600 waiters")
+        expect(a(crowd, paths[mount], fa, 600), {"ok"}, "600 waiters")
 
 
 def offline(cluster: Cluster) -> None:

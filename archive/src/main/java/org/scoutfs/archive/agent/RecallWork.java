@@ -31,6 +31,9 @@ final class RecallWork implements AutoCloseable {
     /** While a program waits, the poll interval is divided by at least this factor. */
     private static final int BUSY_POLL_FACTOR = 10;
 
+    /** Each poll lists all waits, so the pause after it lasts a millisecond for so many of them. */
+    private static final int WAITS_PER_PAUSE_MS = 50;
+
     /** The pause between two polls for stage requests. A poll reads the mount's cache, and takes no cluster lock. */
     private static final long QUEUE_MS = 100;
 
@@ -172,11 +175,12 @@ final class RecallWork implements AutoCloseable {
      * waits for a poll about a fifth of the time that it has worked.
      */
     private long servePrograms() throws FsException {
-        long max = Math.max(1, programs.serve() > 0 ? options.pollMs() / BUSY_POLL_FACTOR : options.pollMs());
+        int waits = programs.serve();
+        long max = Math.max(1, waits > 0 ? options.pollMs() / BUSY_POLL_FACTOR : options.pollMs());
         long turnsNow = programs.activityCount();
         pauseMs = turnsNow != turns ? 1 : Math.min(max, pauseMs + 1 + pauseMs / 5);
         turns = turnsNow;
-        return pauseMs;
+        return Math.max(pauseMs, waits / WAITS_PER_PAUSE_MS);
     }
 
     /**

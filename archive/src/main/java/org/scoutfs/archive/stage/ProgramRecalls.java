@@ -38,6 +38,12 @@ public final class ProgramRecalls {
     /** The number of files that each user may have queued even if other users have used up {@link #MAX_FILES}. */
     private static final int USER_FILES = 16;
 
+    /**
+     * Nothing is read ahead for a user who has so many files queued. Their neighbours are queued too, and looking for
+     * others would list the directory once for each file.
+     */
+    private static final int CROWD_FILES = 256;
+
     private static final long ADVICE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final RecallQueue queue;
@@ -173,11 +179,15 @@ public final class ProgramRecalls {
         }
     }
 
+    private boolean readsAhead(int uid) {
+        return recalls && queue.waiting(uid, RecallQueue.Priority.PROGRAM) < CROWD_FILES;
+    }
+
     private final class Results implements RecallQueue.Listener {
         @Override
         public void starting(long ino, int uid) {
             try {
-                if (recalls) {
+                if (readsAhead(uid)) {
                     readAhead.recall(ino, uid);
                 }
             } catch (FsException e) {
@@ -241,7 +251,7 @@ public final class ProgramRecalls {
             if (staging.loadRequests.request(indexes, ino, mark, awaitedBytes.getOrDefault(ino, 0L))
                     && indexes != null) {
                 IndexMark ahead = new IndexMark(IndexMark.Kind.STAGE, mark.high(), LoadRequests.NO_PROGRAM);
-                List<Long> neighbours = recalls ? readAhead.onSameMedium(indexes, ino, uid) : List.of();
+                List<Long> neighbours = readsAhead(uid) ? readAhead.onSameMedium(indexes, ino, uid) : List.of();
                 indexes.change(
                         neighbours.stream()
                                 .map(other -> AttributeChange.add(other, ahead))

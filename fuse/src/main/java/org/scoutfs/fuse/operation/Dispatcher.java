@@ -245,7 +245,7 @@ public final class Dispatcher implements RequestHandler {
         } catch (FsException e) {
             inputOutputErrors.met(opcode, x.ino(), e);
             // At ESTALE the kernel would ask again, and over io_uring say nothing of the signal that is pending.
-            return e.errno() == Errno.ESTALE && x.isKilled() ? EINTR : Failures.toKernel(e.errno());
+            return e.errno() == Errno.ESTALE && x.isKilled() ? EINTR : Failures.toKernel(e.errno(), x);
         } catch (RuntimeException | Error e) {
             unexpected.increment();
             LOG.log(

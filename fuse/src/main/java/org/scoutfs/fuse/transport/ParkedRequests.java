@@ -121,7 +121,7 @@ public final class ParkedRequests {
      * A place for the request that the calling reader has in flight. From here on it is seen by {@link #all}.
      *
      * @param cancel ends its wait
-     * @throws FsException EIO if there is no room for it; EAGAIN for readahead, whose error no program sees
+     * @throws FsException EIO if there is no room for it; EAGAIN for readahead, which is no failure
      */
     public Parked begin(Exchange x, Runnable cancel) throws FsException {
         InFlight.View view = x.inFlight().view();

@@ -79,7 +79,7 @@ class MistakesTest {
                         new Mistake("no pre-vote", "quorum/Election.standForElection", "mayStand", Edit.TRUE),
                         leftOut("each candidate counts", "quorum/Election.counts", "keepsLeader")),
                 causes(
-                        25,
+                        64,
                         STALL,
                         new Mistake(
                                 "a device error ends the vote",

@@ -67,8 +67,8 @@ def shell(script: str) -> Way:
 
 def helper_ways(command: str) -> dict[str, Way]:
     helper = subprocess.Popen(shlex.split(command), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    assert helper.stdin and helper.stdout
     questions, answers = helper.stdin, helper.stdout
-    assert questions and answers
 
     def way(name: str) -> Way:
         def ask(source: str, target: str) -> None:

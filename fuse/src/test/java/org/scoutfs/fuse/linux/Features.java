@@ -16,8 +16,8 @@ final class Features {
     /** PASSTHROUGH, NO_EXPORT_SUPPORT, HAS_RESEND and ALLOW_IDMAP. */
     private static final long BITS_37_TO_40 = 0xfL << 37;
 
-    /** The model has no rules for a daemon that asks for POSIX_LOCKS, AUTO_INVAL_DATA, WRITEBACK_CACHE and these. */
-    private static final long NOT_MODELLED = 1L << 1 | 1L << 12 | 1L << 16 | SECURITY_CTX | BITS_37_TO_40;
+    /** The model has no rules for a daemon that asks for AUTO_INVAL_DATA, WRITEBACK_CACHE and these. */
+    private static final long NOT_MODELLED = 1L << 12 | 1L << 16 | SECURITY_CTX | BITS_37_TO_40;
 
     /** Nor for one that does without these. */
     private static final long TAKEN_FOR_GRANTED = InitFlag.ASYNC_READ

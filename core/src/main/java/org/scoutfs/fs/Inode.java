@@ -55,6 +55,9 @@ public final class Inode {
      */
     public volatile long readableBytes = Long.MAX_VALUE;
 
+    /** Counts truncations on this mount, each before it resets {@link #readableBytes}. */
+    public final AtomicInteger truncations = new AtomicInteger();
+
     /** How often a change of contents took set-id bits away on this mount. Changed under {@link #mutex}. */
     private volatile int setIdLosses;
 

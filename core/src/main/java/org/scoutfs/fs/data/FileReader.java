@@ -39,12 +39,6 @@ final class FileReader {
 
     // ---- read
 
-    private long readable(Inode inode, ClusterLock group) throws FsException {
-        // In this order: a truncation gives its limit up after its size can be seen.
-        long limit = inode.readableBytes;
-        return Math.min(limit, inode.refresh(data.fs().items(), group).size());
-    }
-
     int read(Inode inode, int openFlags, long offset, MemorySegment dst, LockMode mode, PageFill fill)
             throws FsException {
         if (offset < 0) {
@@ -55,6 +49,7 @@ final class FileReader {
             ClusterLock group = data.fs().locks().lockInode(inode.ino(), mode);
             try {
                 fill.begun();
+                int truncations = inode.truncations.get();
                 InodeItem item = inode.refresh(data.fs().items(), group);
                 long wanted = Math.min(dst.byteSize(), Integer.MAX_VALUE);
                 if (wanted == 0) {
@@ -80,8 +75,9 @@ final class FileReader {
                     boolean read = cached == n
                             || new Reading(inode.ino(), group, item.size(), offset, dst, n, populate).goOn(cached);
                     // A caller of this mount may truncate meanwhile: what is gone reads as zeros, which were never
-                    // there.
-                    if (read && readable(inode, group) - offset >= n) {
+                    // there. The limit shows a truncation that is under way, and the count one that is over, even if
+                    // the file has its old size again.
+                    if (read && inode.readableBytes - offset >= n && inode.truncations.get() == truncations) {
                         fill.done(item.size());
                         return (int) n;
                     }

@@ -115,6 +115,7 @@ final class Truncation {
             }
             m.update(inode, changed, true);
         } finally {
+            inode.truncations.incrementAndGet();
             inode.readableBytes = Long.MAX_VALUE;
             m.release();
         }

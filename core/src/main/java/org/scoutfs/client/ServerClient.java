@@ -3,6 +3,7 @@ package org.scoutfs.client;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.scoutfs.format.wire.AllocInodes;
 import org.scoutfs.format.wire.Command;
 import org.scoutfs.format.wire.DataProofRequest;
 import org.scoutfs.format.wire.DataStamp;
+import org.scoutfs.format.wire.FileGrowth;
 import org.scoutfs.format.wire.FileLockBatch;
 import org.scoutfs.format.wire.HealthProbe;
 import org.scoutfs.format.wire.LockMessage;
@@ -70,6 +72,7 @@ public final class ServerClient
     private volatile @Nullable LockMessageHandler locks;
     private volatile @Nullable FileLockHandler fileLocks;
     private volatile @Nullable OpenInodeBits openInodes;
+    private volatile Function<FileGrowth, long[]> growth = _ -> new long[OpenInoMap.WORDS];
     private volatile @Nullable Supplier<HealthProbe.Answer> health;
     private volatile LongSupplier silenceTimeoutMs = () -> Long.MAX_VALUE;
     private volatile boolean watched;
@@ -134,6 +137,8 @@ public final class ServerClient
                         this::recover,
                         Command.OPEN_INO_MAP,
                         this::openMap,
+                        Command.FILE_GROWTH,
+                        this::grown,
                         Command.ACTIVITY,
                         this::report,
                         Command.FILE_LOCK_LIST,
@@ -191,6 +196,11 @@ public final class ServerClient
     /** What answers questions about open inodes; without it none are open. Set before {@link #start}. */
     public void setOpenInodes(OpenInodeBits bits) {
         openInodes = bits;
+    }
+
+    /** Sets what takes the news of {@link #announceGrowth} from other mounts, and makes this mount's answer. */
+    public void setGrowthHandler(Function<FileGrowth, long[]> handler) {
+        growth = handler;
     }
 
     /** What answers the server's probes, without waiting. Set before {@link #start}. */
@@ -456,6 +466,28 @@ public final class ServerClient
         return map;
     }
 
+    /**
+     * Returns when the kernels of the other mounts know the new size of a file. Under a leader with the kernel module
+     * none is told.
+     *
+     * @return the files of its group that other mounts have open for reading, in the form of {@link OpenInodeBits}
+     */
+    public long[] announceGrowth(long ino, long sizeBytes) throws FsException {
+        byte[] payload = new FileGrowth(ino, 0, sizeBytes).toBytes();
+        while (network.serverKnows(Command.FILE_GROWTH)) {
+            long term = network.term();
+            try {
+                return OpenInoMap.of(call(Command.FILE_GROWTH, payload)).bits();
+            } catch (FsException e) {
+                // Requests that the kernel module does not know are not sent to a new leader by themselves.
+                if (e.errno() != Errno.ECONNABORTED || network.term() == term) {
+                    throw e;
+                }
+            }
+        }
+        return new long[OpenInoMap.WORDS];
+    }
+
     public VolumeOptions getVolumeOptions() throws FsException {
         return Payloads.read(call(Command.GET_VOLOPT, Payloads.EMPTY), VolumeOptions.SIZE, VolumeOptions::read);
     }
@@ -632,6 +664,11 @@ public final class ServerClient
     private void report(Request request) throws FsException {
         ActivityReports reports = request.command() == Command.ACTIVITY ? activity : lockLists;
         request.reply(reports.answer(ActivityQuestion.of(request.payload())).toBytes());
+    }
+
+    private void grown(Request request) {
+        FileGrowth news = FileGrowth.of(request.payload());
+        request.reply(new OpenInoMap(news.args(), growth.apply(news)).toBytes());
     }
 
     private void openMap(Request request) {

@@ -10,7 +10,6 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,6 @@ final class FileLockTable {
     private final Map<Long, List<LockRequest>> requestsOf = new HashMap<>();
     private long lastTicket;
     private long leaderLimit = Long.MAX_VALUE;
-    private final AtomicLong handovers = new AtomicLong();
 
     /** @param locked runs the step of a timer under the mutex */
     FileLockTable(
@@ -72,11 +70,6 @@ final class FileLockTable {
 
     List<LockedFile> all() {
         return List.copyOf(files.values());
-    }
-
-    /** Also without the mutex. */
-    long handovers() {
-        return handovers.get();
     }
 
     private LockedFile file(long ino) {
@@ -154,9 +147,6 @@ final class FileLockTable {
     }
 
     private void decided(LockedFile file, LockRequest request, FileLockNotice verdict) {
-        if (verdict.kind() == Kind.ALONE || verdict.kind() == Kind.GRANT) {
-            handovers.incrementAndGet();
-        }
         switch (verdict.kind()) {
             case ALONE -> {
                 file.alone = true;

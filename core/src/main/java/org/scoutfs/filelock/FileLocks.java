@@ -181,11 +181,6 @@ public final class FileLocks implements FileLockHandler {
         return entries;
     }
 
-    /** Grows before a program gets a lock that a program of another mount may have had last. */
-    public long handovers() {
-        return table.handovers();
-    }
-
     public Reach reach() {
         return leader.reach();
     }

@@ -1,5 +1,7 @@
 package org.scoutfs.fs;
 
+import org.scoutfs.format.wire.OpenInoMap;
+
 /**
  * Whoever caches names, attributes and pages above this mount, which are valid only while it holds the cluster lock of
  * their group of inodes. What it does when that lock goes are two of the steps of
@@ -23,4 +25,15 @@ public interface CachesAbove {
      * Called once for each {@link #revoke}.
      */
     void revoked(long firstIno, long lastIno, boolean keepReadable);
+
+    /**
+     * Another mount has made a file longer, and its program waits until this returns. That mount has the lock, so this
+     * must not ask for it.
+     *
+     * @return the files of the same group whose growth is of interest here, in the form of
+     *     {@link FsCluster#openInodeMap}. A file that is not among them has to take the lock to become so
+     */
+    default long[] grown(long ino, long sizeBytes) {
+        return new long[OpenInoMap.WORDS];
+    }
 }

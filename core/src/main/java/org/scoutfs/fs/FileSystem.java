@@ -4,8 +4,6 @@ import java.util.function.LongConsumer;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
-import org.scoutfs.format.wire.LockMode;
-import org.scoutfs.lock.ClusterLock;
 import org.scoutfs.trans.Hold;
 import org.scoutfs.trans.Transactions;
 
@@ -181,33 +179,6 @@ public final class FileSystem {
     /** Attributes of an inode, with or without links; ENOENT. */
     public Attributes getattr(long ino) throws FsException {
         return lookup.getattr(ino);
-    }
-
-    /** The size of an inode, told while its cluster lock is held; ENOENT. */
-    public void readSize(long ino, PageFill fill) throws FsException {
-        lookup.read(ino, (inode, item, group) -> {
-            fill.begun();
-            fill.done(item.size());
-            return inode;
-        });
-    }
-
-    /** Whether this mount may change an inode without asking the others first, at this moment. */
-    public boolean isOwn(long ino) {
-        return fs.locks().holdsInode(ino, LockMode.WRITE);
-    }
-
-    /**
-     * Whether other mounts use an inode. When it returns none of them goes on with what it had found out before: their
-     * locks were taken away.
-     */
-    public boolean isUsedElsewhere(long ino) throws FsException {
-        ClusterLock group = fs.locks().lockInode(ino, LockMode.WRITE);
-        try {
-            return RemoteOpenMap.contains(fs, group, ino);
-        } finally {
-            group.unlock(LockMode.WRITE);
-        }
     }
 
     /** The parent of a directory; of the root and of a removed one itself. */

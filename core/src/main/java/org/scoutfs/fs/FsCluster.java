@@ -21,6 +21,13 @@ public interface FsCluster {
      */
     long[] openInodeMap(long group) throws FsException;
 
+    /**
+     * Returns when the caches above the other mounts know that a file has become longer.
+     *
+     * @return the files of its group whose growth they want to hear of, in the form of {@link #openInodeMap}
+     */
+    long[] announceGrowth(long ino, long sizeBytes) throws FsException;
+
     StatfsResult statfs() throws FsException;
 
     /** Returns how many blocks of the data device the volume may use; the greatest number if that is not known. */

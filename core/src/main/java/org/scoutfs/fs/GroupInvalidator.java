@@ -5,6 +5,7 @@ import org.scoutfs.counter.Counter;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.Zones;
 import org.scoutfs.format.wire.LockMode;
+import org.scoutfs.format.wire.OpenInoMap;
 import org.scoutfs.lock.ClusterLock;
 import org.scoutfs.lock.LockInvalidator;
 import org.scoutfs.lock.LockRange;
@@ -36,6 +37,12 @@ public final class GroupInvalidator implements LockInvalidator {
 
     public void setAbove(CachesAbove caches) {
         above = caches;
+    }
+
+    /** See {@link CachesAbove#grown}. */
+    public long[] grown(long ino, long sizeBytes) {
+        CachesAbove caches = above;
+        return caches == null ? new long[OpenInoMap.WORDS] : caches.grown(ino, sizeBytes);
     }
 
     @Override

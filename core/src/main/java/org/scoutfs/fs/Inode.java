@@ -49,6 +49,9 @@ public final class Inode {
     /** Recently used, for the table's clock. */
     volatile boolean accessed;
 
+    /** The WRITE grant of its group in which this mount has made it. No other mount can open it while that lasts. */
+    volatile long createdInGrant = -1;
+
     /**
      * What readers on this mount may see while a truncation removes extents before its item is published; else the
      * greatest size. Set by the truncation, under {@link #mutex}.
@@ -171,6 +174,7 @@ public final class Inode {
         loading.lock();
         try {
             items.create(key, encoded, lock);
+            createdInGrant = lock.writeSeq();
             install(created, lock);
         } finally {
             loading.unlock();

@@ -72,6 +72,9 @@ public final class Modification implements AutoCloseable {
     private boolean held;
     private long seq;
 
+    /** The file that this operation has made longer. */
+    private @Nullable Inode grown;
+
     public Modification(FsContext fs) {
         this.fs = fs;
         this.items = fs.items();
@@ -312,6 +315,9 @@ public final class Modification implements AutoCloseable {
         if (setDataSeq && image.dataSeq() != seq && Modes.isRegular(image.mode())) {
             moveIndex(inode.ino(), true, image.dataSeq(), group);
         }
+        if (changed.size() > image.size() && Modes.isRegular(image.mode())) {
+            grown = inode;
+        }
         inode.install(changed, group);
     }
 
@@ -376,11 +382,31 @@ public final class Modification implements AutoCloseable {
 
     /**
      * Leaves the transaction and gives back all mutexes and cluster locks, so that the operation can wait and start
-     * again.
+     * again. If a file has become longer, the mounts that have it open are told before.
      */
     @Override
     public void close() {
         release();
+        try {
+            announceGrowth();
+        } finally {
+            unlockAll();
+        }
+    }
+
+    private void announceGrowth() {
+        Inode file = grown;
+        grown = null;
+        try {
+            if (file != null) {
+                RemoteOpenMap.announceGrowth(fs, group(file), file);
+            }
+        } catch (FsException ignored) {
+            // The caller is being killed, or the mount ends. The change is made, so the call must not fail.
+        }
+    }
+
+    private void unlockAll() {
         expectedCount = 0;
         while (zoneCount > 0) {
             zoneCount--;

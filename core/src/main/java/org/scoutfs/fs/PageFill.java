@@ -12,17 +12,12 @@ public interface PageFill {
         public void begun() {}
 
         @Override
-        public void done() {}
+        public void done(long sizeBytes) {}
     };
 
     /** The lock is held and nothing was read yet. Comes again if the read had to let go of the lock and begins anew. */
     void begun();
 
-    /** All bytes are read; what follows touches memory only and does not fail. */
-    void done();
-
-    /** As {@link #done()}, which is not called then; the file has so many bytes. */
-    default void done(long sizeBytes) {
-        done();
-    }
+    /** All bytes are read, of a file of this size; what follows touches memory only and does not fail. */
+    void done(long sizeBytes);
 }

@@ -2,6 +2,7 @@ package org.scoutfs.fs;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.CallerThread;
 import org.scoutfs.lock.ClusterLock;
@@ -22,7 +23,30 @@ final class RemoteOpenMap {
     @GuardedBy("lock")
     private long[] bits = new long[0];
 
+    /** The files of the group that other mounts had open for reading during the grant {@code writeSeq}. */
+    private record Readers(long writeSeq, long[] bits) {}
+
+    private volatile @Nullable Readers readers;
+
     private RemoteOpenMap() {}
+
+    /**
+     * Tells other mounts that a file has become longer, unless it is known that none of them has it open for reading
+     * (spec/cluster/requests.md#file_growth). The caller holds {@code group} in WRITE and the mutex of the inode, so
+     * sizes arrive in their order.
+     */
+    static void announceGrowth(FsContext fs, ClusterLock group, Inode inode) throws FsException {
+        long grant = group.writeSeq();
+        if (inode.createdInGrant == grant) {
+            return;
+        }
+        RemoteOpenMap map = of(group);
+        Readers known = map.readers;
+        if (known == null || known.writeSeq() != grant || isSet(known.bits(), inode.ino())) {
+            map.readers = new Readers(
+                    grant, fs.cluster().announceGrowth(inode.ino(), inode.item().size()));
+        }
+    }
 
     /** Whether another mount uses {@code ino}. The caller holds {@code group} in WRITE. */
     static boolean contains(FsContext fs, ClusterLock group, long ino) throws FsException {
@@ -47,21 +71,20 @@ final class RemoteOpenMap {
         CallerThread.lock(lock, "a question about open inodes");
         try {
             boolean known = bits.length != 0 && writeSeq == group.writeSeq();
-            if (known && !isSet(ino)) {
+            if (known && !isSet(bits, ino)) {
                 return false;
             }
             long grant = group.writeSeq();
             CallerThread.beforeBlocking();
             bits = fs.cluster().openInodeMap(ino >>> 10);
             writeSeq = grant;
-            return isSet(ino);
+            return isSet(bits, ino);
         } finally {
             lock.unlock();
         }
     }
 
-    @GuardedBy("lock")
-    private boolean isSet(long ino) {
+    private static boolean isSet(long[] bits, long ino) {
         int bit = (int) (ino & 1023);
         return (bits[bit >> 6] & 1L << bit) != 0;
     }

@@ -184,16 +184,6 @@ public final class LockClient {
         return lock != null && use(lock, mode) ? lock : tryLock(LockRange.inodeGroup(ino), mode);
     }
 
-    /** Whether the group of inode {@code ino} is granted in {@code mode} at this moment. */
-    public boolean holdsInode(long ino, LockMode mode) {
-        ClusterLock lock = table.find(LockRange.inodeGroup(ino).start());
-        if (lock == null || !use(lock, mode)) {
-            return false;
-        }
-        lock.unlock(mode);
-        return true;
-    }
-
     /** Whether the group is granted in just this mode, also while it is being given up. Does not count as a use. */
     public boolean isInodeGranted(long ino, LockMode mode) {
         ClusterLock lock = table.find(LockRange.inodeGroup(ino).start());

@@ -56,6 +56,11 @@ final class ClusterAccess implements FsCluster {
     }
 
     @Override
+    public long[] announceGrowth(long ino, long sizeBytes) throws FsException {
+        return client.announceGrowth(ino, sizeBytes);
+    }
+
+    @Override
     public StatfsResult statfs() throws FsException {
         beforeStatfs.run();
         return SpaceFigures.of(committed.statfs());

@@ -155,6 +155,7 @@ final class MountParts {
         client.announceDataProof();
         client.setFileLockList(() -> LockReport.ofEmbedded(fileLocks).text());
         client.setOpenInodes(files.context.inodes()::openMap);
+        client.setGrowthHandler(news -> files.fileSystem.invalidator().grown(news.ino(), news.sizeBytes()));
         client.setHealth(() -> storage.health.answer(client.unanswered() > 0));
         client.setSilenceTimeoutMs(() -> mount.options().get(MountOption.FENCE_SILENCE_TIMEOUT_MS));
         client.setMetaFlush(storage.device::flush);

@@ -41,6 +41,7 @@ final class ClientGreeting {
      */
     Greeting next(long lastTerm, boolean farewell, long announced) {
         long flags = Greeting.FLAG_ACTIVITY
+                | Greeting.FLAG_FILE_GROWTH
                 | announced
                 | Greeting.FLAG_EXCLUSIVE
                 | (farewell ? Greeting.FLAG_FAREWELL : 0)

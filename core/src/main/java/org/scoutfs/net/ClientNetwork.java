@@ -134,6 +134,11 @@ public final class ClientNetwork implements AutoCloseable {
         return announced.get();
     }
 
+    /** Returns the term of the last server that has answered a greeting, 0 if none has. */
+    public long term() {
+        return association.term();
+    }
+
     /** Whether the last server that has answered a greeting knows the command. */
     public boolean serverKnows(Command command) {
         return association.knows(command);

@@ -9,16 +9,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.wire.Command;
+import org.scoutfs.format.wire.FileGrowth;
 import org.scoutfs.format.wire.OpenInoMap;
 import org.scoutfs.format.wire.OpenInoMapArgs;
 
 /**
  * Asks all other mounts which inodes of a group they have in use, for a mount that wants to delete one
  * (spec/cluster/open-files.md#how-the-server-asks-all-mounts, races R97 to R102). The asking mount's own inodes are not
- * in the answer.
+ * in the answer. A mount that has made a file longer tells the others in the same way
+ * (spec/cluster/requests.md#file_growth).
  *
  * <p>Queries wait until every mount of the last server has greeted: an answer before that would not know their files. A
  * mount that died delays all queries until it is fenced and removed. One that joins later need not be asked: it cannot
@@ -30,13 +33,20 @@ final class OpenInodeMap {
     private static final class Query {
         final long origin;
         final OpenInoMapArgs args;
+        final Command command;
+
+        /** Makes the request for the other mounts from the id of the query. */
+        final LongFunction<byte[]> payload;
+
         final Peers.Reply reply;
         final Set<Long> targets = new HashSet<>();
         final long[] bits = new long[OpenInoMap.WORDS];
 
-        Query(long origin, OpenInoMapArgs args, Peers.Reply reply) {
+        Query(long origin, OpenInoMapArgs args, Command command, LongFunction<byte[]> payload, Peers.Reply reply) {
             this.origin = origin;
             this.args = args;
+            this.command = command;
+            this.payload = payload;
             this.reply = reply;
         }
     }
@@ -70,10 +80,21 @@ final class OpenInodeMap {
 
     /** A mount asks for a group's inodes. */
     void request(long rid, OpenInoMapArgs args, Peers.Reply reply) throws FsException {
+        LongFunction<byte[]> payload = id -> new OpenInoMapArgs(args.groupNr(), id).toBytes();
+        request(new Query(rid, args, Command.OPEN_INO_MAP, payload, reply));
+    }
+
+    /** A mount has made a file longer. */
+    void request(long rid, FileGrowth growth, Peers.Reply reply) throws FsException {
+        LongFunction<byte[]> payload = id -> new FileGrowth(growth.ino(), id, growth.sizeBytes()).toBytes();
+        request(new Query(rid, growth.args(), Command.FILE_GROWTH, payload, reply));
+    }
+
+    private void request(Query query) throws FsException {
         lock.lock();
         try {
-            if (peers.has(rid)) {
-                waiting.add(new Query(rid, args, reply));
+            if (peers.has(query.origin)) {
+                waiting.add(query);
                 run();
             }
         } finally {
@@ -176,9 +197,9 @@ final class OpenInodeMap {
         query.targets.remove(query.origin);
         asked.put(id, query);
         try {
-            byte[] args = new OpenInoMapArgs(query.args.groupNr(), id).toBytes();
+            byte[] payload = query.payload.apply(id);
             for (long target : List.copyOf(query.targets)) {
-                send(target, args);
+                send(query, target, payload);
             }
         } catch (FsException e) {
             asked.remove(id);
@@ -196,12 +217,15 @@ final class OpenInodeMap {
         }
     }
 
-    private void send(long target, byte[] args) throws FsException {
+    private void send(Query query, long target, byte[] payload) throws FsException {
         try {
-            peers.request(target, Command.OPEN_INO_MAP, args);
+            peers.request(target, query.command, payload);
         } catch (FsException e) {
-            // It stays a target: only its removal says that it has nothing in use any more.
-            if (e.errno() != Errno.ENOTCONN) {
+            if (e.errno() == Errno.EOPNOTSUPP) {
+                // The kernel module does not know FILE_GROWTH, and looks sizes up by itself.
+                query.targets.remove(target);
+            } else if (e.errno() != Errno.ENOTCONN) {
+                // Without a connection it stays a target: only its removal says that it has nothing in use any more.
                 throw e;
             }
         }

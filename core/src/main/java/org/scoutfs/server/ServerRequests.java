@@ -10,6 +10,7 @@ import org.scoutfs.format.SrchCompact;
 import org.scoutfs.format.VolumeOptions;
 import org.scoutfs.format.wire.AllocInodes;
 import org.scoutfs.format.wire.Command;
+import org.scoutfs.format.wire.FileGrowth;
 import org.scoutfs.format.wire.FileLockBatch;
 import org.scoutfs.format.wire.LockMessage;
 import org.scoutfs.format.wire.OpenInoMapArgs;
@@ -37,6 +38,10 @@ final class ServerRequests {
                 Command.OPEN_INO_MAP,
                 request -> services.openInodes()
                         .request(request.rid(), OpenInoMapArgs.of(request.payload()), NetworkPeers.reply(request)));
+        handlers.put(
+                Command.FILE_GROWTH,
+                request -> services.openInodes()
+                        .request(request.rid(), FileGrowth.of(request.payload()), NetworkPeers.reply(request)));
         handlers.put(Command.FILE_LOCKS, request -> {
             services.fileLocks().receive(request.rid(), FileLockBatch.of(request.payload()));
             request.reply();

@@ -124,9 +124,10 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
                 dataWitnesses,
                 farewellWorker::wake);
         peers.onResponse(Command.LOCK, response -> locks.response(response.rid(), LockMessage.of(response.payload())));
-        peers.onResponse(
-                Command.OPEN_INO_MAP,
-                response -> openInodes.response(response.rid(), OpenInoMap.of(response.payload())));
+        for (Command command : List.of(Command.OPEN_INO_MAP, Command.FILE_GROWTH)) {
+            peers.onResponse(
+                    command, response -> openInodes.response(response.rid(), OpenInoMap.of(response.payload())));
+        }
         peers.onResponse(Command.LOCK_RECOVER, response -> {
             if (lockRecovery.response(response.rid(), LockRecover.of(response.payload()))) {
                 farewellWorker.wake();

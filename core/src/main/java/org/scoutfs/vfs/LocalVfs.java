@@ -188,33 +188,8 @@ public final class LocalVfs implements Vfs {
     }
 
     @Override
-    public void readSize(long ino, PageFill fill) throws FsException {
-        fs.context().locks().admit();
-        try {
-            fs.readSize(ino, fill);
-        } finally {
-            fs.context().locks().dismiss();
-        }
-    }
-
-    @Override
-    public boolean knowsSize(long ino) {
-        return takesStores(ino) || fs.context().locks().isInodeGranted(ino, LockMode.READ);
-    }
-
-    @Override
     public boolean takesStores(long ino) {
         return fs.context().locks().isInodeGranted(ino, LockMode.WRITE);
-    }
-
-    @Override
-    public boolean isOwn(long ino) {
-        return fs.isOwn(ino);
-    }
-
-    @Override
-    public boolean isUsedElsewhere(long ino) throws FsException {
-        return fs.isUsedElsewhere(ino);
     }
 
     @Override

@@ -79,33 +79,9 @@ public interface Vfs {
 
     Attributes getattr(long ino) throws FsException;
 
-    /** The size of {@link #getattr}, told while nobody else can change it. */
-    default void readSize(long ino, PageFill fill) throws FsException {
-        fill.begun();
-        fill.done(getattr(ino).size());
-    }
-
-    /** Whether this mount may change an inode without asking the others first, at this moment. */
-    default boolean isOwn(long ino) {
-        return true;
-    }
-
-    /** Whether {@link #readSize} gets in without asking the others, at this moment; also during a revocation. */
-    default boolean knowsSize(long ino) {
-        return true;
-    }
-
     /** Whether {@link #writeMapped} gets in without asking the others, at this moment; also during a revocation. */
     default boolean takesStores(long ino) {
         return true;
-    }
-
-    /**
-     * Whether other mounts use an inode. When it returns none of them goes on with what it had found out before, say a
-     * size: it has to look again.
-     */
-    default boolean isUsedElsewhere(long ino) throws FsException {
-        return false;
     }
 
     /**
@@ -206,7 +182,7 @@ public interface Vfs {
         // enough where nothing is ever revoked
         fill.begun();
         int n = read(file, offset, dst);
-        fill.done();
+        fill.done(getattr(file.ino()).size());
         return n;
     }
 

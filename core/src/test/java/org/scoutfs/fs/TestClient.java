@@ -122,6 +122,11 @@ public final class TestClient implements AutoCloseable {
         }
 
         @Override
+        public long[] announceGrowth(long ino, long sizeBytes) throws FsException {
+            return client.announceGrowth(ino, sizeBytes);
+        }
+
+        @Override
         public StatfsResult statfs() {
             throw new UnsupportedOperationException();
         }

@@ -17,6 +17,7 @@ import org.scoutfs.format.wire.AllocInodes;
 import org.scoutfs.format.wire.Command;
 import org.scoutfs.format.wire.DataProofRequest;
 import org.scoutfs.format.wire.DataStamp;
+import org.scoutfs.format.wire.FileGrowth;
 import org.scoutfs.format.wire.FileLockBatch;
 import org.scoutfs.format.wire.FileLockNotice;
 import org.scoutfs.format.wire.Greeting;
@@ -56,6 +57,7 @@ public record Message(Command command, boolean isResponse, byte[] payload) {
                     case SRCH_COMMIT_COMPACT -> new byte[SrchCompact.SIZE];
                     case COMMIT_LOG_MERGE -> new byte[LogMergeComplete.SIZE];
                     case OPEN_INO_MAP -> new OpenInoMapArgs(1, 1).toBytes();
+                    case FILE_GROWTH -> new FileGrowth(1024, 1, 4096).toBytes();
                     case SET_VOLOPT, CLEAR_VOLOPT -> new byte[VolumeOptions.SIZE];
                     case RESIZE_DEVICES -> new ResizeDevices(0, 0).toBytes();
                     case ACTIVITY, FILE_LOCK_LIST -> new ActivityQuestion(RID, 0, 0).toBytes();
@@ -103,7 +105,7 @@ public record Message(Command command, boolean isResponse, byte[] payload) {
                     case LOCK_RECOVER -> new LockRecover(List.of(held)).toBytes();
                     case SRCH_GET_COMPACT -> new byte[SrchCompact.SIZE];
                     case GET_LOG_MERGE -> new byte[LogMergeRequest.SIZE];
-                    case OPEN_INO_MAP ->
+                    case OPEN_INO_MAP, FILE_GROWTH ->
                         new OpenInoMap(
                                         new OpenInoMapArgs(1, 1),
                                         new HealthProbe.Answer(true, true, false, 0, 1).toWords())
@@ -168,6 +170,7 @@ public record Message(Command command, boolean isResponse, byte[] payload) {
             case COMMIT_LOG_MERGE -> recode(LogMergeComplete.SIZE, LogMergeComplete::read, work -> work::write);
             case OPEN_INO_MAP -> OpenInoMapArgs.of(payload).toBytes();
             case SET_VOLOPT, CLEAR_VOLOPT -> recode(VolumeOptions.SIZE, VolumeOptions::read, options -> options::write);
+            case FILE_GROWTH -> FileGrowth.of(payload).toBytes();
             case RESIZE_DEVICES -> ResizeDevices.of(payload).toBytes();
             case ACTIVITY, FILE_LOCK_LIST -> ActivityQuestion.of(payload).toBytes();
             case FILE_LOCKS -> FileLockBatch.of(payload).toBytes();
@@ -195,7 +198,7 @@ public record Message(Command command, boolean isResponse, byte[] payload) {
             case LOCK_RECOVER -> LockRecover.of(payload).toBytes();
             case SRCH_GET_COMPACT -> recode(SrchCompact.SIZE, SrchCompact::read, work -> work::write);
             case GET_LOG_MERGE -> recode(LogMergeRequest.SIZE, LogMergeRequest::read, work -> work::write);
-            case OPEN_INO_MAP -> {
+            case OPEN_INO_MAP, FILE_GROWTH -> {
                 OpenInoMap map = OpenInoMap.of(payload);
                 HealthProbe.Answer health = HealthProbe.Answer.of(map);
                 yield (health == null ? map : new OpenInoMap(map.args(), health.toWords())).toBytes();

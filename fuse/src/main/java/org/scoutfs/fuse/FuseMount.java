@@ -19,11 +19,11 @@ import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.KernelMount;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.mount.MountTrial;
+import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.fuse.notify.RequestBarrier;
 import org.scoutfs.fuse.operation.Callers;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.restart.Succession;
-import org.scoutfs.fuse.size.GrownFiles;
 import org.scoutfs.fuse.transport.InFlight;
 import org.scoutfs.fuse.transport.Parked;
 import org.scoutfs.fuse.transport.Reader;
@@ -411,7 +411,7 @@ public final class FuseMount implements AutoCloseable {
         return parts.cache.barrier();
     }
 
-    GrownFiles grown() {
-        return parts.cache.grown();
+    Notifier notifier() {
+        return parts.notifier;
     }
 }

@@ -57,7 +57,7 @@ final class FuseParts {
     final @Nullable Succession succession;
 
     private final Kernel kernel;
-    private final Notifier notifier;
+    final Notifier notifier;
 
     /** @param lifecycle hears of requests about the connection, not before {@link #start} */
     FuseParts(
@@ -168,7 +168,6 @@ final class FuseParts {
 
     /** After DESTROY or the end of all readers: the file system gets back everything that the kernel had. */
     void giveBack() {
-        cache.grown().close();
         session.releaseEverything();
     }
 
@@ -189,7 +188,6 @@ final class FuseParts {
             ending.await();
         }
         readers.awaitAllGone();
-        cache.grown().close();
         ending.begin(true, this::giveBack);
         ending.await();
         session.close();

@@ -40,17 +40,14 @@ class BrokenMountTest {
         try (Mounted m = new Mounted(FuseOptions.of("memory"))) {
             Client client = m.client();
             long fd = client.number("open", m.path("f"), O_CREAT_RDWR, "0644");
-            MemoryVfs.Revocation revocation =
-                    m.vfs.revoke(Long.parseLong(client.call("fstat", fd).split(" ", -1)[0]));
-            revocation.tellOwner(false);
 
-            // The size of an open file is looked up in the background when its lock has gone.
-            m.vfs.failsToReadSizes = true;
-            revocation.finish();
+            m.mount.notifier().submit(1, (_, _) -> {
+                throw new IllegalStateException("no message");
+            });
 
             m.mount.awaitUnmounted();
             assertThat(client.number("pwrite", fd, 0, "text")).isNegative();
-            assertThat(m.failed.get()).hasMessage("no size");
+            assertThat(m.failed.get()).hasMessage("no message");
             assertThat(m.ended.get()).isFalse();
         }
     }

@@ -28,7 +28,6 @@ final class CountedMount implements AutoCloseable {
     CountedMount(FuseOptions options) throws IOException, InterruptedException {
         // Names outlast the test, however busy the machine is.
         m = Mounted.unaskedIfExclusive(options.withTransport(Transport.DEVICE).withNames(60_000));
-        m.mount.grown().close();
         c = m.client();
         assertThat(c.number("mkdir", m.path("d"), "0755")).isZero();
         write("d/f", O_CREATE_NEW);

@@ -27,7 +27,6 @@ class FuseFloorsTest {
             ROOT + ".mount",
             ROOT + ".file",
             ROOT + ".notify",
-            ROOT + ".size",
             ROOT + ".cache",
             ROOT + ".exclusive",
             ROOT + ".operation",

@@ -1,10 +1,8 @@
 package org.scoutfs.fuse;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.Test;
@@ -16,9 +14,9 @@ class GrownMappingTest {
     private static final int O_RDWR = 2;
     private static final int FAR = 5 * 4096;
 
-    /** Until the lock has gone, the size may still be looked up; the kernel would not hear of a later one. */
+    /** The kernel module does not say that it has made a file longer. */
     @Test
-    void aSizeIsLookedUpOnceTheLockHasGoneAndNotBefore() throws Exception {
+    void theNextPageBringsASizeThatNoMountHasAnnounced() throws Exception {
         try (Mounted m = new Mounted(FuseOptions.of("memory").withCalm(0))) {
             Client c = m.client();
             assertThat(c.number("put", m.path("f"), "short")).isEqualTo(5);
@@ -29,10 +27,6 @@ class GrownMappingTest {
 
             MemoryVfs.Revocation revocation = m.vfs.revoke(ino);
             revocation.tellOwner(false);
-            m.vfs.locks.admit(ino, true);
-            long told = m.count("fuse_notify_sizes");
-            await().during(100, MILLISECONDS).until(() -> m.count("fuse_notify_sizes") == told);
-            m.vfs.locks.admit(ino, false);
             revocation.drain();
             revocation.lower();
             MemoryNode file = m.vfs.node(ino);
@@ -42,7 +36,7 @@ class GrownMappingTest {
             }
             revocation.finish();
 
-            assertThat(c.call("pread", fd, 0, 1)).isEqualTo("'L'");
+            assertThat(c.number("peek", map, 0)).isEqualTo('L');
             assertThat(c.number("peek", map, FAR)).isEqualTo('l');
         }
     }

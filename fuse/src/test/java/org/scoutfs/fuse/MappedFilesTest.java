@@ -3,7 +3,6 @@ package org.scoutfs.fuse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.AfterAll;
@@ -110,15 +109,10 @@ class MappedFilesTest {
     }
 
     @Test
-    void whoeverDoesNotReadFindsItSoon() throws Exception {
+    void aMappingMadeAfterTheWriteHasTheNewPart() throws Exception {
         long fd = here.number("open", mounts.a.path("told"), O_CREAT_RDWR, "0644");
-        long told = mounts.a.count("fuse_notify_sizes");
         long other = there.number("open", mounts.b.path("told"), 2);
         assertThat(there.number("pwrite", other, 20 * PAGE, "longer")).isEqualTo(6);
-        await().until(() -> mounts.a.count("fuse_notify_sizes") > told);
-        // Sent is not yet heard.
-        long ino = Long.parseLong(there.call("fstat", other).split(" ", -1)[0]);
-        mounts.a.fuse.grown().await(ino, ino);
         long map = here.number("mmap", fd, 64 * PAGE, 3);
         assertThat(here.number("peek", map, 20 * PAGE)).isEqualTo('l');
     }

@@ -49,8 +49,6 @@ public class MemoryVfs implements Vfs {
     /** A defect: the next file that is released makes trouble. */
     volatile boolean failsToRelease;
 
-    volatile boolean failsToReadSizes;
-
     private final AtomicLong nextIno = new AtomicLong(2048);
     private final Object renaming = new Object();
     private volatile CacheOwner owner = new CacheOwner() {
@@ -268,23 +266,6 @@ public class MemoryVfs implements Vfs {
             // What waits here holds old ones.
             gates.pass("getattr", ino);
             return attributes;
-        }
-    }
-
-    /** Past the gate: a size that a revocation looks up does not wait for a stat that is slow. */
-    @Override
-    public boolean knowsSize(long ino) {
-        return locks.letsAdmittedIn(ino);
-    }
-
-    @Override
-    public void readSize(long ino, PageFill told) throws FsException {
-        if (failsToReadSizes) {
-            throw new IllegalStateException("no size");
-        }
-        try (var _ = locks.useAdmitted(ino)) {
-            told.begun();
-            told.done(node(ino).attributes().size());
         }
     }
 

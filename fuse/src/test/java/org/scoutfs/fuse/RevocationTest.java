@@ -48,8 +48,6 @@ class RevocationTest {
 
     private void mount(FuseOptions options) throws Exception {
         m = new Mounted(options);
-        // It asks for locks and sizes when it likes; the tests count who waits.
-        m.mount.grown().close();
         c = m.client();
         other = m.client();
         // Directory and file in lock groups of their own.

@@ -82,14 +82,6 @@ class PagesIT {
         Programs.succeed(200, command);
     }
 
-    /** The kernel asks nobody for the size when a page of a mapping is touched. */
-    @Test
-    void whatAnotherMountHasMadeLongerAndClosedCanBeMapped() throws Exception {
-        Path program = Programs.resource("grown.py", dir);
-        Programs.succeed(
-                300, List.of(Programs.python(), program.toString(), "16", places.getFirst(), places.getLast()));
-    }
-
     @Test
     void programsThatShareAPageLoseNothing() throws Exception {
         long seed = Seeds.next("PagesIT") & Integer.MAX_VALUE;

@@ -53,7 +53,9 @@ public enum Command {
     /** As ACTIVITY, with {@link Greeting#FLAG_FILE_LOCKS}: the file locks of a mount, and its waiters. */
     FILE_LOCK_LIST(22, ActivityQuestion.SIZE, Command.VARIABLE, Wrong.REPORT, Wrong.REPORT),
     /** From the client, with {@link Greeting#FLAG_DATA_PROOF}. Answered with a {@link DataStamp} or with nothing. */
-    DATA_PROOF(23, DataProofRequest.SIZE, 0, Wrong.REPORT, Wrong.REPORT);
+    DATA_PROOF(23, DataProofRequest.SIZE, 0, Wrong.REPORT, Wrong.REPORT),
+    /** Both ways, with {@link Greeting#FLAG_FILE_GROWTH}. The server passes it on as it does OPEN_INO_MAP. */
+    FILE_GROWTH(24, FileGrowth.SIZE, OpenInoMap.SIZE, Wrong.REPORT, Wrong.CLOSE);
 
     /** What a payload of impossible length means for the connection it came on. */
     private enum Wrong {
@@ -62,7 +64,7 @@ public enum Command {
     }
 
     /** Number of commands; values at and above it are impossible. */
-    public static final int COUNT = 24;
+    public static final int COUNT = 25;
 
     private static final int VARIABLE = -1;
     private static final Command[] BY_NUMBER = values();
@@ -89,12 +91,12 @@ public enum Command {
         this.wrongResponse = wrongResponse;
     }
 
-    /** @throws ArrayIndexOutOfBoundsException unless {@code number} is 0..23 */
+    /** @throws ArrayIndexOutOfBoundsException unless {@code number} is 0..24 */
     public static Command of(int number) {
         return BY_NUMBER[number];
     }
 
-    /** The value on the wire, 0..23. */
+    /** The value on the wire, 0..24. */
     public int number() {
         return number;
     }
@@ -105,6 +107,7 @@ public enum Command {
             case ACTIVITY -> Greeting.FLAG_ACTIVITY;
             case FILE_LOCKS, FILE_LOCK_LIST -> Greeting.FLAG_FILE_LOCKS;
             case DATA_PROOF -> Greeting.FLAG_DATA_PROOF;
+            case FILE_GROWTH -> Greeting.FLAG_FILE_GROWTH;
             default -> 0;
         };
     }

@@ -15,7 +15,7 @@ import org.scoutfs.format.Le;
  *  16   8 server_term   request: of the last server that answered a greeting, 0 if none yet; response: of this server
  *  24   8 rid           of the client, both ways
  *  32   8 flags         bit 0 FAREWELL, bit 1 QUORUM, bit 32 ACTIVITY, bit 33 EXCLUSIVE, bit 34 FILE_LOCKS,
- *                       bit 35 DATA_PROOF; in the response the
+ *                       bit 35 DATA_PROOF, bit 36 FILE_GROWTH; in the response the
  *                       additions of the request, or EXCLUSIVE. Unknown bits are ignored
  * </pre>
  */
@@ -40,8 +40,11 @@ public record Greeting(long fsid, long formatVersion, long serverTerm, long rid,
     /** The sender knows {@link Command#DATA_PROOF}. */
     public static final long FLAG_DATA_PROOF = 1L << 35;
 
+    /** The sender knows {@link Command#FILE_GROWTH}. */
+    public static final long FLAG_FILE_GROWTH = 1L << 36;
+
     /** The flags that announce commands. A server repeats those that the client has set. */
-    public static final long ADDITIONS = FLAG_ACTIVITY | FLAG_FILE_LOCKS | FLAG_DATA_PROOF;
+    public static final long ADDITIONS = FLAG_ACTIVITY | FLAG_FILE_LOCKS | FLAG_DATA_PROOF | FLAG_FILE_GROWTH;
 
     /**
      * What a server of this project answers to a host that it does not serve, whatever that has said. No server answers

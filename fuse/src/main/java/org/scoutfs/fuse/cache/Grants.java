@@ -34,6 +34,7 @@ public final class Grants {
     private final OvertakenAttributes overtaken;
     private final IdleInodes idle;
     private final CallerState callers;
+    private final FileSizes sizes;
 
     Grants(
             Vfs vfs,
@@ -46,7 +47,8 @@ public final class Grants {
             RepliesInFlight replies,
             OvertakenAttributes overtaken,
             IdleInodes idle,
-            CallerState callers) {
+            CallerState callers,
+            FileSizes sizes) {
         this.vfs = vfs;
         this.terms = terms;
         this.groups = groups;
@@ -58,6 +60,7 @@ public final class Grants {
         this.overtaken = overtaken;
         this.idle = idle;
         this.callers = callers;
+        this.sizes = sizes;
     }
 
     /**
@@ -73,6 +76,7 @@ public final class Grants {
 
     /** Puts an attribute reply into the body; opens the window. @return body length */
     public int attributes(Exchange x, Attributes attributes) {
+        sizes.give(x, attributes);
         openWindow(x);
         return x.reply().attrOut(attributeSeconds(x, attributes.ino()), attributes);
     }
@@ -157,6 +161,7 @@ public final class Grants {
     }
 
     private Given writeEntry(Exchange x, long node, Attributes attributes) {
+        sizes.give(x, attributes);
         openWindow(x);
         x.givesLookup(node);
         Given given = lookup(x, attributes.ino(), Modes.isRegular(attributes.mode()), canFollow(x));

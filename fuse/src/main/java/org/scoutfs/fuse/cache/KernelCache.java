@@ -3,13 +3,11 @@ package org.scoutfs.fuse.cache;
 import static org.scoutfs.fuse.cache.KernelGroup.ATTRIBUTES;
 import static org.scoutfs.fuse.cache.KernelGroup.LISTING;
 import static org.scoutfs.fuse.cache.KernelGroup.NAMES;
-import static org.scoutfs.fuse.cache.KernelGroup.OPENED;
 import static org.scoutfs.fuse.cache.KernelGroup.PAGES;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -22,15 +20,11 @@ import org.scoutfs.fuse.cache.KernelGroup.Known;
 import org.scoutfs.fuse.cache.KernelGroup.State;
 import org.scoutfs.fuse.caller.CallerState;
 import org.scoutfs.fuse.file.OpenFiles;
-import org.scoutfs.fuse.file.WritableFile;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.fuse.notify.RequestBarrier;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Terms;
-import org.scoutfs.fuse.size.ClosedFiles;
-import org.scoutfs.fuse.size.GrownFiles;
-import org.scoutfs.fuse.size.SizeSender;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.ParkedRequests;
 import org.scoutfs.fuse.transport.ReaderList;
@@ -58,8 +52,7 @@ public final class KernelCache implements CacheOwner {
     private final OvertakenAttributes overtaken;
     private final RequestBarrier barrier;
     private final MappedPages mapped;
-    private final GrownFiles grown;
-    private final ClosedFiles closed;
+    private final FileSizes sizes;
     private final HostClock clock;
     private final OpenFiles files;
     private final RepliesInFlight replies;
@@ -95,14 +88,13 @@ public final class KernelCache implements CacheOwner {
         this.inodes = new InodeDropper(terms, groups, notifier, retries, clock, counters);
         this.overtaken = new OvertakenAttributes(terms, groups, directories, pending, inodes);
         IdleInodes idle = new IdleInodes(groups, inodes::prune);
-        this.grants =
-                new Grants(vfs, terms, groups, files, directories, leases, pending, replies, overtaken, idle, callers);
+        SizeSender sender = new SizeSender(notifier, kernel.processes(), clock, counters);
+        this.sizes = new FileSizes(vfs, files, groups, notifier, sender, inodes, callers, clock, counters);
+        this.grants = new Grants(
+                vfs, terms, groups, files, directories, leases, pending, replies, overtaken, idle, callers, sizes);
         this.barrier = new RequestBarrier(terms, notifier, readers, parked, clock, counters);
         this.pages = new PageDropper(notifier, readers, parked, clock, counters);
         this.mapped = new MappedPages(vfs, terms, barrier, files, notifier, replies, pages);
-        SizeSender sizes = new SizeSender(notifier, kernel.processes(), clock, counters);
-        this.grown = new GrownFiles(vfs, files.handles, ino -> groups.of(ino).mark(ino, OPENED), sizes, host);
-        this.closed = new ClosedFiles(vfs, host, counters);
         this.revocations = counters.get("fuse_revocations");
         this.downgrades = counters.get("fuse_revocations_to_read");
     }
@@ -124,26 +116,17 @@ public final class KernelCache implements CacheOwner {
         KernelGroup group = groups.enter(firstIno, State.TAKING_BACK);
         replies.awaitWindows();
 
-        // 2. Sizes, while they can still be looked up. A close on this mount may wait for this revocation; one on
-        // the other mount may be its cause, and relies on this kernel knowing the size afterwards.
-        closed.asked(firstIno, lastIno);
-        if (keepReadable) {
-            grown.await(firstIno, lastIno);
-        } else {
-            grown.sendAll(firstIno, lastIno);
-        }
-
-        // 3. The kernel does not believe a size if it is told to forget the inode after it has asked. So requests in
+        // 2. The kernel does not believe a size if it is told to forget the inode after it has asked. So requests in
         // hand get a moment to be answered.
         replies.awaitAnswers(firstIno, lastIno);
 
-        // 4. No page that a mapping can store into is filled from here on: it would be dirty when the lock has gone.
-        // The notes are taken before the wait: a READ that is still in flight after it keeps its note for step 12.
+        // 3. No page that a mapping can store into is filled from here on: it would be dirty when the lock has gone.
+        // The notes are taken before the wait: a READ that is still in flight after it keeps its note for step 10.
         group.enter(State.DROPPING);
         List<Known> known = keepReadable ? List.of() : group.takeAll(ATTRIBUTES | PAGES | NAMES | LISTING);
         replies.awaitWindows();
 
-        // 5. If the lock stays readable, only such pages have to go. Dirty ones are written back first (P4).
+        // 4. If the lock stays readable, only such pages have to go. Dirty ones are written back first (P4).
         if (keepReadable) {
             long[] mappedWritable = files.writable.mappedWritableWithin(firstIno, lastIno);
             pages.drop(mappedWritable);
@@ -151,15 +134,15 @@ public final class KernelCache implements CacheOwner {
             return;
         }
 
-        // 6. Else everything goes. Attributes come first, once their callers have them: these messages cannot block
+        // 5. Else everything goes. Attributes come first, once their callers have them: these messages cannot block
         // (A1, A2).
         dropAttributes(with(known, ATTRIBUTES));
 
-        // 7. Pages (P1). What they had dirty has to be in the file while the lock still allows that.
+        // 6. Pages (P1). What they had dirty has to be in the file while the lock still allows that.
         pages.drop(with(known, PAGES));
         mapped.awaitWrittenBack(with(known, PAGES), firstIno, lastIno);
 
-        // 8. Names expire. Their time begins when their callers have applied them (L1), which has to be over before
+        // 7. Names expire. Their time begins when their callers have applied them (L1), which has to be over before
         // listings go, too: a caller in the middle of one would put old names behind those that are dropped (D2).
         pending.awaitCallers(dir -> firstIno <= dir && dir <= lastIno, retries::freeListings);
         leases.awaitExpiry(List.of(group));
@@ -170,7 +153,7 @@ public final class KernelCache implements CacheOwner {
             Pause.sleep(clock, DROPPING_NANOS);
         }
 
-        // 9. The other mount may remove a file, whose space stays in use as long as this kernel knows it.
+        // 8. The other mount may remove a file, whose space stays in use as long as this kernel knows it.
         inodes.prune(known.stream().mapToLong(Known::ino).toArray());
     }
 
@@ -180,29 +163,33 @@ public final class KernelCache implements CacheOwner {
         if (notifier.isClosed()) {
             return;
         }
-        // 10. Reads and listings that were let in are with the kernel after the wait, or are done again.
+        // 9. Reads and listings that were let in are with the kernel after the wait, or are done again.
         KernelGroup group = groups.enter(firstIno, State.LOWERED);
         replies.awaitWindows();
         if (!keepReadable) {
-            List<Known> known = group.takeAll(PAGES | LISTING | OPENED);
+            List<Known> known = group.takeAll(PAGES | LISTING);
 
-            // 11. Open files may grow elsewhere from now on. Until now a size could be looked up under this lock.
-            grown.await(firstIno, lastIno);
-            grown.revoked(with(known, OPENED));
-
-            // 12. What those reads have filled goes. A file that can be stored into has had none: a page of it is that
+            // 10. What those reads have filled goes. A file that can be stored into has had none: a page of it is that
             // of a write that waits for the lock, and to drop it might wait for the lock, too.
             pages.drop(LongStream.of(with(known, PAGES))
                     .filter(ino -> !files.writable.isMappedWritable(ino))
                     .toArray());
 
-            // 13. So do those listings (D3).
+            // 11. So do those listings (D3).
             dropListings(with(known, LISTING));
 
-            // 14. The other mount will be back: for a while the kernel gets nothing to keep.
+            // 12. The other mount will be back: for a while the kernel gets nothing to keep.
             group.taken();
         }
         group.enter(State.GIVING);
+    }
+
+    @Override
+    public long[] grown(long ino, long sizeBytes) {
+        if (!notifier.isClosed()) {
+            sizes.grownElsewhere(ino, sizeBytes);
+        }
+        return files.readWithin(InodeLongs.group(ino));
     }
 
     @Override
@@ -218,13 +205,11 @@ public final class KernelCache implements CacheOwner {
         }
         CallerThread.beforeBlocking();
         replies.overtake(view -> changes.getOrDefault(view.node(), false));
-        changes.keySet().forEach(grown::truncated);
-        changes.keySet()
-                .forEach(ino -> Optional.ofNullable(files.writable.get(ino)).ifPresent(WritableFile::grow));
         SortedMap<Long, Long> flags = new TreeMap<>();
         changes.forEach(
                 (ino, contents) -> flags.put(ino, contents ? ATTRIBUTES | PAGES | NAMES | LISTING : ATTRIBUTES));
         List<Known> known = outdate(flags, ATTRIBUTES);
+        known.forEach(one -> sizes.changed(one.ino()));
         inodes.prune(with(known, ATTRIBUTES));
     }
 
@@ -275,7 +260,7 @@ public final class KernelCache implements CacheOwner {
         return known;
     }
 
-    /** Steps 1 and 6 to 8 of {@link #revoke}, in their order, for single inodes under a lock that stays. */
+    /** Steps 1 and 5 to 7 of {@link #revoke}, in their order, for single inodes under a lock that stays. */
     private void drop(List<Known> known) {
         long[] withNames = with(known, NAMES);
         List<KernelGroup> waited =
@@ -328,8 +313,8 @@ public final class KernelCache implements CacheOwner {
         return mapped;
     }
 
-    public GrownFiles grown() {
-        return grown;
+    public FileSizes sizes() {
+        return sizes;
     }
 
     public RequestBarrier barrier() {
@@ -352,11 +337,6 @@ public final class KernelCache implements CacheOwner {
     /** The kernel has given lookups of an inode back. */
     public void evicted(long ino) {
         overtaken.evicted(ino);
-    }
-
-    /** A program closes a file that it has written up to {@code writtenEnd}. May wait for other mounts. */
-    public void closed(long ino, long writtenEnd) {
-        closed.closed(ino, writtenEnd);
     }
 
     /** Whether the kernel retries the caller's system call if this request gets ESTALE; it must get that then. */

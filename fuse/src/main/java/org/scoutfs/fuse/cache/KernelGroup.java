@@ -43,10 +43,7 @@ public final class KernelGroup {
     /** It may have names of this directory with a timeout. */
     static final long NAMES = 1L << 59;
 
-    /** This file was opened since the lock went last. */
-    public static final long OPENED = 1L << 58;
-
-    private static final long LOOKUPS = OPENED - 1;
+    private static final long LOOKUPS = NAMES - 1;
     private static final long NEVER = Long.MIN_VALUE;
 
     /** After a change of hands a group is contended for the calm time, and shared for so many times as long. */
@@ -160,7 +157,7 @@ public final class KernelGroup {
 
     /** Counts lookups that an earlier daemon has given, with all that it may have given besides. */
     synchronized void inherit(long ino, long lookups, long sinceNanos) {
-        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | LISTING | NAMES | OPENED);
+        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | LISTING | NAMES);
         namesLastUntil(sinceNanos + rules.nameNanos);
     }
 
@@ -226,13 +223,9 @@ public final class KernelGroup {
         return has(ino, PAGES) || state != State.GIVING;
     }
 
-    /** Whether another mount has changed the group lately: files that are opened now are read past the page cache. */
-    public synchronized boolean isShared() {
-        return isWithin(takenNanos, SHARED);
-    }
-
     /** Whether another mount has used the group lately, if only for reading. */
-    public synchronized boolean isWanted() {
+    @GuardedBy("this")
+    private boolean isWanted() {
         return isWithin(wantedNanos, SHARED);
     }
 

@@ -147,6 +147,24 @@ public final class MappedPages {
         }
     }
 
+    /**
+     * A truncation is about to make this byte the first behind the end. The kernel zeroes the rest of its page, also
+     * under a program that is copying from it; but not a page that has left the cache.
+     */
+    public void dropBeforeCut(KernelGroup group, long ino, long offset) {
+        overtakeFills(ino, offset, offset + 1);
+        if (notifier.isClosed() || !group.mayHavePages(ino)) {
+            return;
+        }
+        CallerThread.beforeBlocking();
+        if (files.opensUnasked() || files.writable.isMappedWritable(ino)) {
+            // A dirty page stays locked until the truncation is answered.
+            pages.dropUnlocked(ino, offset, true);
+        } else {
+            pages.drop(ino, offset, offset + 1);
+        }
+    }
+
     /** A change of a range has begun: READs of it that were in flight before begin again (rule R5). */
     public void overtakeFills(long ino, long start, long end) {
         replies.overtake(view -> view.node() == ino && view.start() < end && start < view.end());

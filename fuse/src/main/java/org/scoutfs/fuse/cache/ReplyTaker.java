@@ -55,7 +55,7 @@ final class ReplyTaker {
         return lockedExclusively.getAsBoolean() || (tid != 0 && hasRun(callers.userTicks(tid), ENOUGH_TICKS));
     }
 
-    private boolean isSent() {
+    boolean isSent() {
         return inFlight.unique() != unique;
     }
 

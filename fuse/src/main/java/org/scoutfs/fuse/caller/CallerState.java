@@ -17,6 +17,10 @@ public final class CallerState {
     private static final String FCNTL = isAmd64() ? "72" : "25";
     private static final String F_SETLKW = "0x7";
 
+    /** Where a thread sleeps for the lock of a page, by the version of Linux and what its compiler has inlined. */
+    private static final Set<String> PAGE_WAITS =
+            Set.of("folio_wait_bit_common", "__folio_lock", "wait_on_page_bit_common", "__lock_page");
+
     private static final long KILL = 1L << 8;
 
     /** Signals that end a process with a core dump: QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, XCPU, XFSZ, SYS. */
@@ -188,6 +192,24 @@ public final class CallerState {
             return Character.isDigit(call.charAt(0)) ? call : null;
         } catch (IOException | RuntimeException e) {
             return null;
+        }
+    }
+
+    /** Whether the thread waits for the lock of a page within a system call. */
+    public boolean waitsForPage(int tid) {
+        try {
+            return PAGE_WAITS.contains(files.read(tid, "wchan")) && !isFaulting(tid);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the thread sleeps outside of any system call, as it does in a page fault. */
+    public boolean isFaulting(int tid) {
+        try {
+            return files.read(tid, "syscall").startsWith("-1 ");
+        } catch (IOException e) {
+            return false;
         }
     }
 

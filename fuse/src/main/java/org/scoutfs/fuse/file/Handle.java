@@ -26,12 +26,6 @@ public final class Handle {
     /** Losses of the file that this handle knows of. */
     private long lossesKnown;
 
-    /** Whether other mounts may have the file open. */
-    private volatile boolean shared;
-
-    /** Of shared ones: end of what was written since the last close. */
-    private long writtenEnd;
-
     /** Of a directory: the changes of its group when a request last began at its first name; -1 if none has. */
     public volatile long listedAt = -1;
 
@@ -62,25 +56,9 @@ public final class Handle {
         return news;
     }
 
-    /** Other mounts may have the file open and want to know its size when this handle is closed. */
-    public void share() {
-        shared = true;
-    }
-
-    /** Contents were changed up to here. */
-    public void wrote(long endOffset) {
-        if (shared) {
-            synchronized (this) {
-                writtenEnd = Math.max(writtenEnd, endOffset);
-            }
-        }
-    }
-
-    /** Of a shared one: the end of what was written since this was asked last, 0 if nothing was. */
-    public synchronized long takeWrittenEnd() {
-        long end = writtenEnd;
-        writtenEnd = 0;
-        return end;
+    /** Whether it is a file that is open for reading. */
+    public boolean canMap() {
+        return !directory && (file.flags() & Modes.O_ACCMODE) != Modes.O_WRONLY;
     }
 
     /** A shared mapping of it can change pages without a word. */

@@ -2,13 +2,8 @@ package org.scoutfs.fuse.file;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
@@ -63,22 +58,6 @@ public final class Handles {
         Handle handle = get(fh);
         put(fh, null);
         return handle;
-    }
-
-    /** Those of the inodes that are open now. Looks at all handles. */
-    public List<Long> open(Collection<Long> inos) {
-        Set<Long> wanted = new HashSet<>(inos);
-        List<Long> found = new ArrayList<>();
-        for (Part part : parts) {
-            @Nullable Handle[] table = part.table;
-            for (int i = 0; i < table.length && !wanted.isEmpty(); i++) {
-                Handle handle = (Handle) ELEMENT.getAcquire(table, i);
-                if (handle != null && wanted.remove(handle.ino())) {
-                    found.add(handle.ino());
-                }
-            }
-        }
-        return found;
     }
 
     /** At the end of a session: everything that was not released. */

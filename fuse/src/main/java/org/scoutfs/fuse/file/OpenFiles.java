@@ -1,7 +1,10 @@
 package org.scoutfs.fuse.file;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.wire.OpenInoMap;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.host.Host;
@@ -17,6 +20,9 @@ public class OpenFiles {
     public final DeferredWriteback deferred;
     protected final Vfs vfs;
 
+    /** The files that are open for reading, by inode number. Only those can be mapped. */
+    private final Map<Long, KernelSize> sizes = new ConcurrentHashMap<>();
+
     public OpenFiles(Vfs vfs, Host host) {
         this.vfs = vfs;
         this.deferred = new DeferredWriteback(vfs, host.clock(), host.threads());
@@ -25,6 +31,34 @@ public class OpenFiles {
     /** Whether the kernel opens files without asking: then any file may be open for writing, and mapped. */
     public boolean opensUnasked() {
         return false;
+    }
+
+    /** Counts a handle that {@link #release(Handle)} will end. */
+    public final Handle opened(Handle handle) {
+        if (handle.canMap()) {
+            sizes.compute(handle.ino(), (_, known) -> {
+                KernelSize file = known == null ? new KernelSize() : known;
+                file.handles++;
+                return file;
+            });
+        }
+        return handle;
+    }
+
+    /** Returns null unless the file is open for reading. */
+    public final @Nullable KernelSize size(long ino) {
+        return sizes.get(ino);
+    }
+
+    /** Returns a bit for each inode of a lock group, which is set if it is open for reading. */
+    public final long[] readWithin(long group) {
+        long[] bits = new long[OpenInoMap.WORDS];
+        for (int i = 0; i < OpenInoMap.GROUP_INODES && !sizes.isEmpty(); i++) {
+            if (sizes.containsKey(group * OpenInoMap.GROUP_INODES + i)) {
+                bits[i / Long.SIZE] |= 1L << i;
+            }
+        }
+        return bits;
     }
 
     /** The current reply gives the kernel an open file. @return the number by which requests name it */
@@ -70,6 +104,9 @@ public class OpenFiles {
     }
 
     public final void release(Handle handle) {
+        if (handle.canMap()) {
+            sizes.computeIfPresent(handle.ino(), (_, file) -> --file.handles == 0 ? null : file);
+        }
         if (handle.writable != null) {
             writable.released(handle.writable, handle.canStore());
         }

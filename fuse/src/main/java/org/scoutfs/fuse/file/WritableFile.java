@@ -79,10 +79,6 @@ public final class WritableFile {
     @GuardedBy("this")
     private final NewerBytes newer = new NewerBytes();
 
-    /** It may have become longer than the kernel knows. */
-    @GuardedBy("this")
-    private boolean grown;
-
     /** Since the kernel gave its pages back last. */
     @GuardedBy("this")
     private boolean timesSet;
@@ -127,19 +123,6 @@ public final class WritableFile {
 
     void setMappedWritable(boolean now) {
         mappedWritable = now;
-    }
-
-    /** It may have got bytes behind the end that the kernel knows. */
-    public synchronized void grow() {
-        grown = true;
-    }
-
-    /** Does something, which does not wait, if that has happened since the last call. */
-    public synchronized void ifGrown(Runnable action) {
-        if (grown) {
-            grown = false;
-            action.run();
-        }
     }
 
     /** Pages that overlap are not filled until {@link #end}. */

@@ -86,7 +86,7 @@ public final class NotificationSender {
      * message for that: it learns the size from one that brings contents for the end of the file. What it is to take
      * them from cannot be read, so it leaves its pages alone.
      */
-    public void extend(long ino, long sizeBytes) {
+    public int extend(long ino, long sizeBytes) {
         message.set(JAVA_LONG, BODY + Notify.STORE_NODE, NodeId.of(ino));
         message.set(JAVA_LONG, BODY + Notify.STORE_OFFSET, sizeBytes - 1);
         message.set(JAVA_INT, BODY + Notify.STORE_BYTES, 1);
@@ -98,7 +98,7 @@ public final class NotificationSender {
         vectors.set(JAVA_LONG, 8, BODY + Notify.STORE_SIZE);
         vectors.set(JAVA_LONG, 16, UNREADABLE);
         vectors.set(JAVA_LONG, 24, 1);
-        mayBlock(ino, () -> (int) device.writev(vectors.address(), 2));
+        return mayBlock(ino, () -> (int) device.writev(vectors.address(), 2));
     }
 
     /**

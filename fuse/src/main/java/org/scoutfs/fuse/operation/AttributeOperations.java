@@ -12,7 +12,6 @@ import org.scoutfs.fs.Attributes;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroup;
 import org.scoutfs.fuse.caller.CallerKind;
-import org.scoutfs.fuse.file.Handle;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.Request;
@@ -62,6 +61,7 @@ final class AttributeOperations {
     /** Comes only when somebody asks for the time of creation. */
     int statx(Exchange x) throws FsException {
         var attributes = session.vfs.getattr(x.ino());
+        cache.sizes().give(x, attributes);
         session.grants.openWindow(x);
         return x.reply().statx(session.grants.attributeSeconds(x, attributes.ino()), attributes);
     }
@@ -82,16 +82,16 @@ final class AttributeOperations {
                 time(r, valid, SetattrIn.VALID_MTIME, SetattrIn.VALID_MTIME_NOW, SetattrIn.MTIME, SetattrIn.MTIME_NSEC),
                 time(r, valid, SetattrIn.VALID_CTIME, 0, SetattrIn.CTIME, SetattrIn.CTIME_NSEC),
                 has(valid, SetattrIn.VALID_KILL_SUIDGID));
+        Attributes changed;
         if (changes.size() == null) {
             cache.mapped().settleTimes(x.ino());
-            return session.grants.attributes(x, session.vfs.setattr(x.caller(), x.ino(), changes));
+            changed = session.vfs.setattr(x.caller(), x.ino(), changes);
+        } else {
+            cache.sizes().truncating(x, x.ino());
+            changed = directIo.resize(x.caller(), x.ino(), changes, changes.size());
         }
-        Handle handle = has(valid, SetattrIn.VALID_FH) ? session.files.handles.find(r.int64(SetattrIn.FH)) : null;
-        if (handle != null) {
-            handle.wrote(changes.size());
-        }
-
-        return session.grants.attributes(x, directIo.resize(x.caller(), x.ino(), changes, changes.size()));
+        cache.sizes().set(x, x.ino(), changed.size());
+        return session.grants.attributes(x, changed);
     }
 
     int access(Exchange x) throws FsException {

@@ -40,11 +40,11 @@ final class DirectIoCoherence {
         this.careful = session.terms.has(InitFlag.DIRECT_IO_ALLOW_MMAP);
     }
 
-    int read(Handle handle, long offset, MemorySegment dst, PageFill fill) throws FsException {
+    int read(Handle handle, long offset, MemorySegment dst) throws FsException {
         if (!careful) {
             mapped.settle(handle.ino(), offset, end(offset, dst.byteSize()));
         }
-        return session.vfs.readPages(handle.file, offset, dst, false, fill);
+        return session.vfs.readPages(handle.file, offset, dst, false, PageFill.NONE);
     }
 
     /**
@@ -65,46 +65,31 @@ final class DirectIoCoherence {
             return session.vfs.writeBeforeSync(file, offset, data, killSuidgid);
         }
         while (true) {
-            boolean pages = matters(writable, direct);
-            long start = append ? 0 : offset;
-            if (pages) {
-                // What is stored behind the end in the last page must not come into the file when it grows.
-                long size = session.vfs.getattr(handle.ino()).size();
-                start = append ? size : Math.min(offset, size);
-            }
+            boolean pages = writable.mayBeKept();
+            // What is stored behind the end in the last page must not come into the file when it grows.
+            long size = pages ? session.vfs.getattr(handle.ino()).size() : offset;
+            long start = append ? (pages ? size : 0) : Math.min(offset, size);
             long end = append ? Long.MAX_VALUE : end(offset, data.byteSize());
-            boolean grows = append
-                    || !writable.mayBeKept()
-                    || end > session.vfs.getattr(handle.ino()).size();
             Range change = writable.begin(start, end);
             try {
-                if (!pages && matters(writable, direct)) {
+                if (!pages && writable.mayBeKept()) {
                     continue;
                 }
                 if (!pages || !writable.mayBeKept(start, end)) {
                     return session.vfs.writeBeforeSync(file, offset, data, killSuidgid);
                 }
-                if (careful && !direct && start == offset) {
+                // The kernel drops the pages of a write when it has the answer, but only after it has taken the new
+                // size: the zeros of the old last page would be contents by then. With O_DIRECT it may not drop them.
+                if (careful && !direct && end <= size) {
                     writable.dropped(start, end);
                 } else {
                     mapped.takeBack(writable, start, end);
                 }
                 return overwrite(writable, change, file, offset, data, killSuidgid);
             } finally {
-                if (grows) {
-                    writable.grow();
-                }
                 writable.end(change);
             }
         }
-    }
-
-    /**
-     * Whether pages could be in the way of a write. Clean ones are not if the kernel drops them when it has the answer;
-     * with O_DIRECT it may have done so before.
-     */
-    private boolean matters(WritableFile writable, boolean direct) {
-        return (direct || !careful || writable.isMappedWritable()) && writable.mayBeKept();
     }
 
     private int overwrite(
@@ -155,11 +140,10 @@ final class DirectIoCoherence {
                 writable.overwrite(size, end(size, PAGE - size % PAGE));
             }
         }
-        try {
-            return session.vfs.setattr(who, ino, changes);
-        } finally {
-            session.cache.grown().truncated(ino);
+        if (!careful && newSize % PAGE != 0 && newSize < session.vfs.getattr(ino).size()) {
+            mapped.dropBeforeCut(session.groups.of(ino), ino, newSize);
         }
+        return session.vfs.setattr(who, ino, changes);
     }
 
     /** A hole is where nothing is in the file: so what a program has stored there has to come into the file first. */

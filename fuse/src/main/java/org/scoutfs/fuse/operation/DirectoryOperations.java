@@ -13,12 +13,14 @@ import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.DirectoryVisitor;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
+import org.scoutfs.fuse.cache.FileSizes;
 import org.scoutfs.fuse.cache.Grants;
 import org.scoutfs.fuse.cache.KernelGroup;
 import org.scoutfs.fuse.file.Handle;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
+import org.scoutfs.fuse.protocol.Wire.Attr;
 import org.scoutfs.fuse.protocol.Wire.Dirent;
 import org.scoutfs.fuse.protocol.Wire.EntryOut;
 import org.scoutfs.fuse.protocol.Wire.OpenIn;
@@ -143,7 +145,15 @@ public final class DirectoryOperations {
         } finally {
             listing.giveUnusedBack();
         }
+        MemorySegment body = x.reply().body();
+        forEachNode(body, listing.length, (node, at) -> giveSize(x, NodeId.ino(node), body, at + EntryOut.ATTR));
         return listing.length;
+    }
+
+    private void giveSize(Exchange x, long ino, MemorySegment body, int at) {
+        int rights = FileSizes.rights(
+                body.get(JAVA_INT, at + Attr.MODE), body.get(JAVA_INT, at + Attr.UID), body.get(JAVA_INT, at + Attr.GID));
+        session.cache.sizes().give(x, ino, body.get(JAVA_LONG, at + Attr.SIZE_BYTES), rights);
     }
 
     /** Lookups of a listing that were not counted yet. */

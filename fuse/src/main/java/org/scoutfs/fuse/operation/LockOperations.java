@@ -12,7 +12,6 @@ import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.Wire.LockIn;
 import org.scoutfs.fuse.protocol.Wire.LockOut;
-import org.scoutfs.fuse.size.GrownFiles;
 import org.scoutfs.fuse.transport.Exchange;
 
 /**
@@ -22,15 +21,10 @@ import org.scoutfs.fuse.transport.Exchange;
 final class LockOperations {
     private final FileLocks locks;
     private final WalGuard guard;
-    private final GrownFiles grown;
-
-    /** {@link FileLocks#handovers} after which the kernel was told all sizes. */
-    private volatile long sizesSent = -1;
 
     LockOperations(Session session, FileLocks locks, Counters counters) {
         this.guard = new WalGuard(session.vfs, locks, counters.get("file_lock_wal_refused"));
         this.locks = locks;
-        this.grown = session.cache.grown();
     }
 
     int get(Exchange x) throws FsException {
@@ -65,22 +59,7 @@ final class LockOperations {
         } else if (!guard.tryLock(x.ino(), lock(r), locker(r))) {
             return -Errno.EAGAIN.number();
         }
-        sendSizes(x);
         return 0;
-    }
-
-    /**
-     * The last holder may have made a file longer, this one or another, and a mapping gets SIGBUS behind the end that
-     * the kernel knows. All else that the kernel keeps has gone with the cluster locks.
-     */
-    private void sendSizes(Exchange x) {
-        long handovers = locks.handovers();
-        if (handovers != sizesSent) {
-            grown.sendAll();
-            if (!x.isKilled()) {
-                sizesSent = handovers;
-            }
-        }
     }
 
     private static RangeLock lock(Request r) throws FsException {

@@ -12,6 +12,7 @@ import org.scoutfs.fs.PageFill;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroup;
 import org.scoutfs.fuse.file.Handle;
+import org.scoutfs.fuse.file.WritableFile;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.Request;
@@ -40,19 +41,14 @@ final class OpenOperations {
         int flags = r.int32(OpenIn.FLAGS);
         long ino = x.ino();
         boolean kill = (r.int32(OpenIn.OPEN_FLAGS) & OpenIn.KILL_SUIDGID) != 0;
-        // Before the open, which takes the lock.
-        boolean shared = (flags & Modes.O_ACCMODE) != 0
-                && (!session.vfs.isOwn(ino) || session.groups.of(ino).isWanted());
+        if ((flags & Modes.O_TRUNC) != 0) {
+            cache.sizes().truncating(x, ino);
+        }
         OpenFile file = session.vfs.open(x.caller(), ino, flags, kill);
         awaitContentsToAppendTo(file, flags);
-        Handle handle = opened(file, flags, file.writable() && x.caller().isKernelNfsServer());
-        session.mark(ino, KernelGroup.OPENED);
+        Handle handle = opened(x, file, flags, file.writable() && x.caller().isKernelNfsServer());
         long fh = session.files.give(x, handle);
         int openFlags = openFlags(handle, flags);
-        if (shared) {
-            handle.share();
-            openFlags &= ~OpenOut.NOFLUSH;
-        }
         return x.reply().open(0, fh, mustNotFlush(file) ? openFlags | OpenOut.NOFLUSH : openFlags);
     }
 
@@ -89,10 +85,14 @@ final class OpenOperations {
     }
 
     /** The handle of a file that was there before. */
-    private Handle opened(OpenFile file, int flags, boolean paged) throws FsException {
+    private Handle opened(Exchange x, OpenFile file, int flags, boolean paged) throws FsException {
         long ino = file.ino();
+        boolean knowsSize = !session.files.isBeingWritten(ino);
         Handle handle = handle(file, flags, false, paged);
         try {
+            if (handle.canMap()) {
+                cache.sizes().opened(ino, knowsSize);
+            }
             if (handle.canStore() && session.groups.of(ino).mayHavePages(ino)) {
                 // Pages that were filled under a lock for reading: from here on they may be changed behind our back.
                 session.vfs.readPages(file, 0, MemorySegment.NULL, true, PageFill.NONE);
@@ -102,7 +102,7 @@ final class OpenOperations {
             throw e;
         }
         if ((flags & Modes.O_TRUNC) != 0) {
-            cache.grown().truncated(ino);
+            cache.sizes().set(x, ino, 0);
         }
         return handle;
     }
@@ -141,7 +141,7 @@ final class OpenOperations {
                 throw new FsException(Errno.ESTALE);
             }
             OpenFile file = session.vfs.open(new CallerChecks(x.caller()), ino, flags & ~Modes.O_CREAT);
-            Handle handle = opened(file, flags, false);
+            Handle handle = opened(x, file, flags, false);
             int length = created(x, name, session.vfs.getattr(ino), handle, flags);
             done = true;
             return length;
@@ -166,20 +166,14 @@ final class OpenOperations {
         int length = name != null
                 ? session.grants.entry(x, x.ino(), name, attributes)
                 : session.grants.entryWithoutName(x, NodeId.of(ino), attributes);
-        session.mark(ino, KernelGroup.OPENED);
         return x.reply().open(length, fh, openFlags(handle, flags));
     }
 
-    /** At close(2): of shared handles; of all where the daemon keeps file locks or the kernel does not know NOFLUSH. */
+    /** At close(2): where the daemon keeps file locks or the kernel does not know NOFLUSH. */
     int flush(Exchange x) throws FsException {
         long fh = x.request().int64(FlushIn.FH);
         if (session.locks != null) {
             session.locks.closed(x.ino(), x.request().int64(FlushIn.LOCK_OWNER), fh);
-        }
-        Handle handle = session.files.handles.get(fh);
-        long end = handle.takeWrittenEnd();
-        if (end != 0) {
-            cache.closed(handle.ino(), end);
         }
         return 0;
     }
@@ -203,28 +197,24 @@ final class OpenOperations {
      */
     private Handle handle(OpenFile file, int flags, boolean created, boolean paged) {
         int access = flags & Modes.O_ACCMODE;
-        boolean mapsDirect = session.terms.has(InitFlag.DIRECT_IO_ALLOW_MMAP);
-        boolean direct = !session.terms.keepsAttributes() || !paged && bypassesPages(file, flags, mapsDirect);
-        if (!Modes.isWritable(access)) {
-            return knowing(new Handle(file, false, direct, null));
-        }
-        // A kernel that maps files past whose pages it writes drops the pages that are in the way.
-        boolean keptBefore = (paged || !mapsDirect)
-                && !created
-                && session.groups.of(file.ino()).has(file.ino(), KernelGroup.PAGES);
-        return knowing(new Handle(
-                file, false, direct, session.files.writable.opened(file.ino(), access == Modes.O_RDWR, keptBefore)));
+        boolean direct = !session.terms.keepsAttributes() || !paged && bypassesPages(flags);
+        long ino = file.ino();
+        boolean keptBefore = !created && session.groups.of(ino).has(ino, KernelGroup.PAGES);
+        WritableFile writable = Modes.isWritable(access)
+                ? session.files.writable.opened(ino, access == Modes.O_RDWR, keptBefore)
+                : null;
+        return knowing(session.files.opened(new Handle(file, false, direct, writable)));
     }
 
-    private boolean bypassesPages(OpenFile file, int flags, boolean mapsDirect) {
+    /**
+     * A read past the page cache does not depend on the size that the kernel believes, so it is right beside any
+     * change. Before Linux 6.6 such a file cannot be mapped shared, and nothing tells whether a program will do that.
+     */
+    private boolean bypassesPages(int flags) {
         int access = flags & Modes.O_ACCMODE;
-        return access == Modes.O_WRONLY
-                // A read past the page cache can be interrupted, and asks for no more than is wanted; and it does not
-                // ask the kernel how long the file is.
-                || (mapsDirect
-                        && (file.hadOfflineContents()
-                                || session.groups.of(file.ino()).isShared()))
-                || (access == Modes.O_RDWR && (mapsDirect || (flags & Modes.O_APPEND) != 0));
+        return session.terms.has(InitFlag.DIRECT_IO_ALLOW_MMAP)
+                || access == Modes.O_WRONLY
+                || (access == Modes.O_RDWR && (flags & Modes.O_APPEND) != 0);
     }
 
     /** Whoever opens a file learns of later losses only, or of those that nobody knows of yet. */

@@ -5,14 +5,13 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.PageFill;
+import org.scoutfs.fuse.cache.FileSizes;
 import org.scoutfs.fuse.cache.KernelGroup;
 import org.scoutfs.fuse.file.Handle;
 import org.scoutfs.fuse.file.WritableFile;
 import org.scoutfs.fuse.protocol.Request;
-import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.fuse.protocol.Wire.LseekIn;
 import org.scoutfs.fuse.protocol.Wire.ReadIn;
-import org.scoutfs.fuse.size.GrownFiles;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.InFlight;
 import org.scoutfs.vfs.Vfs;
@@ -20,18 +19,12 @@ import org.scoutfs.vfs.Vfs;
 /** Reading files, past the kernel's pages or into them. */
 final class ReadOperations {
     private final Session session;
-    private final GrownFiles grown;
+    private final FileSizes sizes;
     private final DirectIoCoherence directIo;
-
-    /**
-     * A write-back zeroes the last page behind the end that the kernel knows: it has to know the end first (rule R6).
-     */
-    private final boolean wipesBehindEnd;
 
     ReadOperations(Session session, DirectIoCoherence directIo) {
         this.session = session;
-        this.grown = session.cache.grown();
-        this.wipesBehindEnd = session.terms.minor() >= Wire.MINOR_WIPES_BEHIND_END;
+        this.sizes = session.cache.sizes();
         this.directIo = directIo;
     }
 
@@ -56,23 +49,7 @@ final class ReadOperations {
         }
         // Not before its pages are known: these stores may wait for a revocation that has to leave them out.
         session.files.deferred.await(handle.ino());
-        return direct ? directRead(x, handle, offset, dst) : cachedRead(x, handle, offset, dst);
-    }
-
-    private int directRead(Exchange x, Handle handle, long offset, MemorySegment dst) throws FsException {
-        if (!grown.isStale(handle.ino())) {
-            int n = directIo.read(handle, offset, dst, PageFill.NONE);
-            // The file's lock may have gone and come back meanwhile.
-            if (!grown.isStale(handle.ino())) {
-                return n;
-            }
-        }
-        Window window = new Window(x, handle.ino());
-        try {
-            return directIo.read(handle, offset, dst, window);
-        } finally {
-            window.sendSize();
-        }
+        return direct ? directIo.read(handle, offset, dst) : cachedRead(x, handle, offset, dst);
     }
 
     /**
@@ -86,7 +63,7 @@ final class ReadOperations {
      */
     private int cachedRead(Exchange x, Handle handle, long offset, MemorySegment dst) throws FsException {
         long ino = handle.ino();
-        Window window = new Window(x, ino);
+        Window window = new Window(x);
         for (; ; ) {
             int generation = session.files.writable.generation(ino);
             WritableFile writable = session.files.writable.get(ino);
@@ -94,15 +71,12 @@ final class ReadOperations {
             x.overtaken(0);
             if (writable != null) {
                 writable.fill(offset, offset + dst.byteSize());
-                if (mappedWritable && wipesBehindEnd) {
-                    writable.ifGrown(() -> grown.grownHere(ino));
-                }
             }
-            int n;
-            try {
-                n = session.vfs.readPages(handle.file, offset, dst, mappedWritable, window);
-            } finally {
-                window.sendSize();
+            int n = session.vfs.readPages(handle.file, offset, dst, mappedWritable, window);
+            if (!sizes.mayFill(x, ino, window.sizeBytes)) {
+                x.closeWindow();
+                sizes.awaitCuts(ino);
+                continue;
             }
             // Not before: there are no pages yet, and the kernel must not be told to forget the inode in vain while it
             // waits for us. An opener counts itself before it looks for pages, and we look for openers after: one of
@@ -111,6 +85,10 @@ final class ReadOperations {
                     || (!mappedWritable && session.files.writable.isMappedWritable(ino));
             boolean unseen = session.files.writable.generation(ino) != generation;
             if (!late && !unseen && !x.isOvertaken()) {
+                if (n < dst.byteSize()) {
+                    sizes.checkEnd(x, handle, offset, dst.byteSize(), window.sizeBytes);
+                }
+                sizes.guardAgainstCuts(ino, offset, offset + n);
                 return n;
             }
             x.closeWindow();
@@ -124,42 +102,21 @@ final class ReadOperations {
      */
     private final class Window implements PageFill {
         private final Exchange x;
-        private final long ino;
         private long sizeBytes;
-        private int truncations;
-        private boolean held;
 
-        Window(Exchange x, long ino) {
+        Window(Exchange x) {
             this.x = x;
-            this.ino = ino;
         }
 
         @Override
         public void begun() {
-            truncations = grown.truncations(ino);
             x.since(session.groups.now());
         }
 
         @Override
-        public void done() {
+        public void done(long fileBytes) {
+            sizeBytes = fileBytes;
             session.grants.openWindow(x);
-        }
-
-        @Override
-        public void done(long newSizeBytes) {
-            sizeBytes = newSizeBytes;
-            held = grown.hold(ino);
-            session.grants.openWindow(x);
-        }
-
-        /** After each read, also if it failed: somebody may wait for it. */
-        void sendSize() {
-            if (held) {
-                held = false;
-                grown.send(ino, sizeBytes, truncations);
-            } else {
-                grown.await(ino, ino);
-            }
         }
     }
 

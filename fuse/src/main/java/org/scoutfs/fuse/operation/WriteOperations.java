@@ -19,6 +19,7 @@ import org.scoutfs.fuse.protocol.Wire.WriteIn;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.InFlight;
 import org.scoutfs.host.CallerThread;
+import org.scoutfs.vfs.Vfs;
 
 /** Changing the contents of files, past the kernel's pages, through them, and what it writes back of mappings. */
 final class WriteOperations {
@@ -57,13 +58,13 @@ final class WriteOperations {
         } else {
             taken = writeThroughPages(x, handle, file, offset, data, kill);
         }
+        session.cache.sizes().written(x, handle.ino(), offset + taken, append);
         // After writes through the page cache, and those with O_DIRECT of such handles, the kernel sends an FSYNC.
         if (direct && (fileFlags & Modes.O_SYNC) == Modes.O_SYNC) {
             session.vfs.fsync(handle.ino());
         } else if (direct && (fileFlags & Modes.O_DSYNC) != 0) {
             session.vfs.fdatasync(handle.ino());
         }
-        handle.wrote(append ? Long.MAX_VALUE : offset + taken);
         return x.reply().write(taken);
     }
 
@@ -115,8 +116,11 @@ final class WriteOperations {
         long offset = r.int64(FallocateIn.OFFSET);
         long length = r.int64(FallocateIn.LENGTH);
 
-        directIo.fallocate(handle, r.int32(FallocateIn.MODE), offset, length, losesSetIds(x));
-        handle.wrote(offset + length);
+        int mode = r.int32(FallocateIn.MODE);
+        directIo.fallocate(handle, mode, offset, length, losesSetIds(x));
+        if ((mode & Vfs.FALLOC_KEEP_SIZE) == 0) {
+            session.cache.sizes().written(x, handle.ino(), offset + length, false);
+        }
         return 0;
     }
 

@@ -11,11 +11,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.file.Handle;
+import org.scoutfs.fuse.file.KernelSize;
 import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.file.WritableFile;
 import org.scoutfs.fuse.protocol.NodeId;
@@ -61,9 +61,8 @@ final class HandleRecords {
         this.files = files;
     }
 
-    /** Opens all again, before all other calls. @return the inode numbers of the regular files among them */
-    synchronized long[] inherit(Vfs vfs) {
-        LongStream.Builder regular = LongStream.builder();
+    /** Opens all again, before all other calls. */
+    synchronized void inherit(Vfs vfs) {
         for (MemorySegment record : records.takeInherited()) {
             long fh = Records.key(record);
             long node = record.get(JAVA_LONG, NODE);
@@ -71,12 +70,8 @@ final class HandleRecords {
             files.handles.put(fh, handle);
             put(fh, record);
             inherited.computeIfAbsent(node, _ -> new HashSet<>()).add(fh);
-            if (!handle.directory) {
-                regular.add(handle.ino());
-            }
         }
         anyInherited = !inherited.isEmpty();
-        return regular.build().distinct().toArray();
     }
 
     private Handle open(Vfs vfs, MemorySegment record) {
@@ -86,9 +81,13 @@ final class HandleRecords {
         WritableFile writable = directory || !Modes.isWritable(flags)
                 ? null
                 : files.writable.opened(ino, (flags & Modes.O_ACCMODE) == Modes.O_RDWR, true);
-        Handle handle =
-                new Handle(vfs.inheritOpenFile(ino, flags, directory), directory, has(record, DIRECT), writable);
-        handle.share();
+        Handle handle = files.opened(
+                new Handle(vfs.inheritOpenFile(ino, flags, directory), directory, has(record, DIRECT), writable));
+        KernelSize size = files.size(ino);
+        if (size != null) {
+            // A crash may have made the file shorter than the kernel knows.
+            size.mostBytes = Long.MAX_VALUE;
+        }
         return handle;
     }
 

@@ -55,6 +55,13 @@ final class HeldRevocations implements CacheOwner {
         run(() -> cache.revoked(firstIno, lastIno, keepReadable));
     }
 
+    @Override
+    public long[] grown(long ino, long sizeBytes) {
+        long[][] readers = new long[1][];
+        run(() -> readers[0] = cache.grown(ino, sizeBytes));
+        return readers[0];
+    }
+
     private void run(Runnable step) {
         lock.lock();
         try {

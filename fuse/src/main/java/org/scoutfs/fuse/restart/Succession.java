@@ -79,7 +79,6 @@ public final class Succession implements RequestWatch {
     /** From {@link #inherit} to {@link #resume}. */
     private long[] inheritedNodes = {};
 
-    private long[] inheritedFiles = {};
     private long namesEndNanos;
 
     public Succession(
@@ -218,7 +217,7 @@ public final class Succession implements RequestWatch {
             cache.inherit(count.node(), count.lookups(), split.contains(ino), sinceNanos);
         }
         inheritedNodes = counts.stream().mapToLong(LookupRecords.Count::node).toArray();
-        inheritedFiles = records.handles.inherit(vfs);
+        records.handles.inherit(vfs);
         namesEndNanos = sinceNanos + nameNanos;
     }
 
@@ -267,7 +266,6 @@ public final class Succession implements RequestWatch {
             Uninterruptibly.await(() -> host.clock().sleep(namesNanos));
         }
         goOn();
-        cache.grown().revoked(inheritedFiles);
         if (crashed) {
             dropPages(nodes);
         }

@@ -87,11 +87,9 @@ class KernelGroupTest {
         host.advance(CALM_MS * MILLI);
         assertThat(group.giveAttributes(INO, groups.now())).isTrue();
         assertThat(group.giveNames(INO, groups.now())).isEqualTo(100 * MILLI);
-        assertThat(group.isShared()).isTrue();
 
         host.advance(29 * CALM_MS * MILLI);
         assertThat(group.giveNames(INO, groups.now())).isEqualTo(1000 * MILLI);
-        assertThat(group.isShared()).isFalse();
     }
 
     /** As when a host writes files in a directory of its own and moves them into one that another host empties. */

@@ -15,8 +15,6 @@ public interface RaceListener {
         @Override
         public void forgotten(long ino) {}
 
-        @Override
-        public void storedBehindEnd(long ino) {}
     };
 
     /** Attributes, or the end of the file that a short READ tells, were dropped: the inode had changed meanwhile. */
@@ -30,7 +28,4 @@ public interface RaceListener {
 
     /** The attributes of an inode were invalidated by the daemon, or evicted. */
     void forgotten(long ino);
-
-    /** A program has stored behind the end that the kernel knows, which is not written back. */
-    void storedBehindEnd(long ino);
 }

@@ -61,9 +61,6 @@ final class SharedMapping {
             Page page = mapped(at / PAGE_BYTES, stores);
             if (stores) {
                 System.arraycopy(bytes, done, page.bytes, within, count);
-                if (at + count > inode.size) {
-                    sb.journal.races.storedBehindEnd(inode.told.ino());
-                }
             } else {
                 System.arraycopy(page.bytes, within, bytes, done, count);
             }

@@ -7,8 +7,8 @@ import static org.scoutfs.fuse.linux.SystemCalls.PAGE_BYTES;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.fuse.cache.SizeSender;
 import org.scoutfs.fuse.notify.Notifier;
-import org.scoutfs.fuse.size.SizeSender;
 
 class SizeSenderTest {
     private static final long MILLISECOND = 1_000_000;
@@ -29,7 +29,7 @@ class SizeSenderTest {
             SizeSender sizes = new SizeSender(notifier, daemon.kernel.processes(), daemon.host.clock(), new Counters());
             long start = daemon.host.clock().nanoTime();
 
-            daemon.simulation.run(() -> assertThat(sizes.send(5, PAGE_BYTES)).isTrue());
+            daemon.simulation.run(() -> assertThat(sizes.send(5, PAGE_BYTES, false)).isNotNull());
 
             assertThat(daemon.host.clock().nanoTime() - start).isLessThan(MILLISECOND);
             assertThat(read).isEmpty();

@@ -130,6 +130,56 @@ class FindingsTest {
         });
     }
 
+    /**
+     * A stat brings the size of a file that another host has made shorter, and waits for the page of a store. That page
+     * is filled after the other host has appended, and the stat then zeroes the new bytes in it.
+     */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void anAppendOutlivesALateCutOfItsPage(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Machine here = caller.machine();
+            Caller other = caller.processes().machines.getLast().newCaller(caller.processes(), "other", 0);
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 3);
+            new PathChanges(caller, caller.kernelDoor()).write("f2", O_CREAT | O_WRONLY, 0, 1);
+            int fd = caller.calls().open("f1", O_RDWR, 0);
+            SystemCalls.Mapping header = caller.calls().mmap(fd, 0, Cells.BYTES, true);
+            byte[] first = header.load(0, Cells.BYTES);
+            Caller looker = here.newCaller(caller.processes(), "looker", 0);
+            int lookerFd = looker.calls().open("f1", O_RDONLY, 0);
+            PathChanges elsewhere = new PathChanges(other, other.kernelDoor());
+            elsewhere.truncate("f1", 1);
+
+            caller.processes().start(looker, _ -> {
+                here.kernel.stall("looker", 400 * MILLISECOND);
+                looker.calls().fstat(lookerFd);
+                looker.calls().exit();
+            });
+            // This READ holds the revocation up until the store and the stat both wait.
+            caller.processes().spawn(here, "slow", 0, slow -> {
+                slow.calls().sleep(100 * MILLISECOND);
+                OpenFile file = Objects.requireNonNull(new KeptFiles(slow).file("f2", O_RDONLY));
+                stallNext(slow, "readPages", 600 * MILLISECOND);
+                file.load(0);
+                file.close();
+            });
+            caller.processes().start(other, _ -> {
+                other.calls().sleep(200 * MILLISECOND);
+                elsewhere.write("f1", O_WRONLY, 1, 1);
+            });
+            caller.calls().sleep(300 * MILLISECOND);
+            header.store(0, first);
+            caller.calls().sleep(100 * MILLISECOND);
+            header.store(0, first);
+            header.msync();
+
+            int value = Cells.value(caller.calls().pread(fd, Cells.offset(1), Cells.BYTES), 0);
+            assertThat(value).as("the appended cell").isNotZero();
+            header.munmap();
+            caller.calls().close(fd);
+        });
+    }
+
     /** The page is dirty before the append. A write through the pages would put its bytes where write-back zeroes. */
     @ParameterizedTest
     @EnumSource(LinuxVersion.class)

@@ -8,26 +8,14 @@ enum Limit {
     NO_MAPPING_WITHOUT_CACHE,
 
     /**
-     * A load or store gets SIGBUS in a part that another host has added since the program opened the file or called
-     * fstat (docs/limits.md).
-     */
-    SIGBUS_IN_NEW_PART,
-
-    /**
-     * A store into such a part is lost if it lies in the page with the old end: the kernel writes back only what it
-     * knows of.
-     */
-    STORE_IN_NEW_PART,
-
-    /**
      * Before Linux 6.16, a page is taken back while a truncation or a sync keeps the kernel from sending the copy that
      * it has made of it. Until it comes others see the bytes of before, and then it overwrites theirs.
      */
     WRITE_BACK_TOO_LATE,
 
     /**
-     * The kernel cuts its pages to a size that a reply has told, after a wait during which the file has grown. Bytes
-     * behind that size are zeros on this host until its pages are dropped, and stores into them are lost.
+     * The kernel cuts a page to the size of a file that was made shorter, after a wait during which it has grown again.
+     * Until the daemon has dropped that page, the new bytes in it are zeros, and stores into them are lost.
      */
     CUT_TOO_LATE,
 
@@ -43,12 +31,6 @@ enum Limit {
      */
     OLD_INODE,
 
-    /** A mapping shows zeros in a page that another host has cut off (decision 7). */
-    ZEROS_IN_MAPPING,
-
-    /**
-     * A read gets zeros behind the end of a file that is made shorter at that moment, or whose new size the kernel has
-     * not believed (decision 7).
-     */
-    ZEROS_BEHIND_END
+    /** Before Linux 6.6, a read of a file that another host has made shorter is interrupted, and has to be repeated. */
+    INTERRUPTED_READ
 }

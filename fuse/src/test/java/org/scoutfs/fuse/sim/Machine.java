@@ -46,8 +46,6 @@ final class Machine implements RaceListener {
     /** The last moment at which the kernel has dropped a reply, by inode number. */
     private final Map<Long, Long> notBelieved = new HashMap<>();
 
-    private final Map<Long, Long> storedBehindEnd = new HashMap<>();
-
     /**
      * The last moment at which an inode has had the attributes of before its eviction; the latest of all while it has.
      */
@@ -93,13 +91,8 @@ final class Machine implements RaceListener {
         truth.rollBack(ino, Limit.CUT_TOO_LATE);
     }
 
-    @Override
-    public void storedBehindEnd(long ino) {
-        storedBehindEnd.put(ino, truth.now());
-    }
-
-    boolean hasStoredBehindEnd(Node file, long since) {
-        return storedBehindEnd.getOrDefault(file.ino, 0L) > since;
+    long refusedReads() {
+        return node.get().counters().get("fuse_reads_refused").get();
     }
 
     @Override

@@ -3,6 +3,8 @@ package org.scoutfs.fuse.sim;
 import static org.scoutfs.fuse.linux.SystemCalls.O_APPEND;
 import static org.scoutfs.fuse.linux.SystemCalls.O_RDWR;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +25,6 @@ final class OpenFile {
     private final int flags;
     private SystemCalls.@Nullable Mapping mapping;
 
-    /** When the program has last asked for the size. */
-    private long asked;
-
     OpenFile(Caller caller, Looks.Opened opened, int flags) {
         this.caller = caller;
         this.calls = caller.calls();
@@ -33,17 +32,16 @@ final class OpenFile {
         this.file = opened.node();
         this.fd = opened.fd();
         this.flags = flags;
-        this.asked = opened.start();
     }
 
     void stat() throws FsException, Finding {
-        asked = truth.now();
+        long asked = truth.now();
         new Looks(caller).judge(file, calls.fstat(fd), asked);
     }
 
     void read(int first, int cells) throws FsException, Finding {
         long start = truth.now();
-        byte[] bytes = calls.pread(fd, Cells.offset(first), cells * Cells.BYTES);
+        byte[] bytes = pread(Cells.offset(first), cells * Cells.BYTES);
         int got = bytes.length / Cells.BYTES;
         List<Integer> sizes = file.size.since(start);
         boolean isShort = got < cells && first + got < Collections.min(sizes);
@@ -56,15 +54,32 @@ final class OpenFile {
         for (int i = 0; i < got; i++) {
             int value = Cells.value(bytes, i);
             List<Integer> values = file.values(first + i, start);
-            if (values.contains(value)) {
-                continue;
-            }
-            boolean unknownEnd =
-                    file.size.changedSince(start) || caller.machine().hasNotBelieved(file, asked);
-            if (value != 0 || !values.contains(Cells.BEHIND_END) || !unknownEnd) {
+            if (!values.contains(value)) {
                 throw staleByte("a read", first + i, value, values);
             }
-            truth.met(Limit.ZEROS_BEHIND_END);
+        }
+    }
+
+    /** Goes on after a read that the daemon has interrupted, as libraries do. */
+    private byte[] pread(long offset, int length) throws FsException {
+        Machine machine = caller.machine();
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        while (true) {
+            long refused = machine.refusedReads();
+            boolean ended;
+            try {
+                byte[] part = calls.pread(fd, offset + bytes.position(), bytes.remaining());
+                ended = part.length == 0 || !bytes.put(part).hasRemaining() || machine.refusedReads() == refused;
+            } catch (FsException e) {
+                if (e.errno() != Errno.EINTR || machine.setup.version().since(6, 6)) {
+                    throw e;
+                }
+                truth.met(Limit.INTERRUPTED_READ);
+                ended = false;
+            }
+            if (ended || machine.setup.version().since(6, 6)) {
+                return Arrays.copyOf(bytes.array(), bytes.position());
+            }
         }
     }
 
@@ -105,10 +120,7 @@ final class OpenFile {
             throw staleByte("a load", cell, value, values);
         }
         if (Collections.max(file.size.since(start)) <= pageStart(cell)) {
-            if (!file.size.changedSince(asked) && !caller.machine().hasNotBelieved(file, asked)) {
-                throw new Finding("stale size: a load of cell " + cell + " behind the end of " + file + " succeeds");
-            }
-            truth.met(Limit.ZEROS_IN_MAPPING);
+            throw new Finding("stale size: a load of cell " + cell + " behind the end of " + file + " succeeds");
         }
     }
 
@@ -129,9 +141,6 @@ final class OpenFile {
                 long start = truth.now();
                 try {
                     mapped.store(Cells.offset(cell), Cells.bytes(serial, 1));
-                    if (caller.machine().hasStoredBehindEnd(file, start) && isNew(cell)) {
-                        truth.rollBack(file.ino, Limit.STORE_IN_NEW_PART);
-                    }
                 } catch (BusError e) {
                     judgeBusError(cell, start);
                     change.isUndone();
@@ -140,23 +149,11 @@ final class OpenFile {
         });
     }
 
-    /** Whether the kernel need not know that the file reaches this cell. */
-    private boolean isNew(int cell) {
-        Machine machine = caller.machine();
-        return machine.hasNotBelieved(file, asked)
-                || (Collections.min(file.size.since(asked)) <= cell
-                        && file.size.changedSince(asked, door -> !door.equals(machine.name())));
-    }
-
     private void judgeBusError(int cell, long start) throws Finding {
-        if (Collections.min(file.size.since(start)) <= pageStart(cell)) {
-            return;
+        if (Collections.min(file.size.since(start)) > pageStart(cell)) {
+            throw new Finding("stale size: SIGBUS in cell %d of %s, whose size has been %s cells since the access began"
+                    .formatted(cell, file, file.size.since(start)));
         }
-        if (!isNew(pageStart(cell))) {
-            throw new Finding("stale size: SIGBUS in cell %d of %s, whose size has been %s cells since it was asked for"
-                    .formatted(cell, file, file.size.since(asked)));
-        }
-        truth.met(Limit.SIGBUS_IN_NEW_PART);
     }
 
     void sync() throws FsException {

@@ -123,6 +123,11 @@ final class WatchedEngine implements InvocationHandler {
         }
 
         @Override
+        public long[] grown(long ino, long sizeBytes) {
+            return real.grown(ino, sizeBytes);
+        }
+
+        @Override
         public Withheld withhold(long ino) {
             Withheld withheld = real.withhold(ino);
             noteLate(ino, ino);

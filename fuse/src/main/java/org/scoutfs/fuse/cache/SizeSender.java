@@ -1,8 +1,11 @@
-package org.scoutfs.fuse.size;
+package org.scoutfs.fuse.cache;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.error.Errno;
 import org.scoutfs.fuse.caller.CallerState;
 import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.notify.NotificationBatch;
@@ -40,13 +43,20 @@ public final class SizeSender {
         this.sent = counters.get("fuse_notify_sizes");
     }
 
-    /** @return false: it was not sent and will not be */
-    public boolean send(long ino, long sizeBytes) {
+    /**
+     * @param outdate whether the kernel is to drop the replies that are on their way, also if its size stays
+     * @return the message, which may still wait for its page; null if the kernel has not got it and will not
+     */
+    public @Nullable NotificationBatch send(long ino, long sizeBytes, boolean outdate) {
         sent.increment();
+        AtomicBoolean unknown = new AtomicBoolean();
         AtomicInteger sending = new AtomicInteger(NOT_BEGUN);
         NotificationBatch batch = notifier.submit(1, (sender, i) -> {
             if (sending.compareAndSet(NOT_BEGUN, processes.ownThread())) {
-                sender.extend(ino, sizeBytes);
+                if (outdate) {
+                    sender.invalidateAttributes(ino);
+                }
+                unknown.set(sender.extend(ino, sizeBytes) == -Errno.ENOENT.number());
             }
         });
         long start = clock.nanoTime();
@@ -58,6 +68,7 @@ public final class SizeSender {
                 break;
             }
         }
-        return !sending.compareAndSet(NOT_BEGUN, GIVEN_UP);
+        boolean missed = sending.compareAndSet(NOT_BEGUN, GIVEN_UP) || unknown.get();
+        return missed && !notifier.isClosed() ? null : batch;
     }
 }

@@ -116,7 +116,8 @@ public final class RequestBarrier {
             // With so many requests in the background the kernel holds further ones back, and the marker passes them.
             long before = backgroundBegun() - backgroundInFlight();
             Result result = pass(inos, deadline);
-            if (result != Result.PASSED || backgroundBegun() - before < terms.maxBackground()) {
+            int limit = terms.maxBackground() + parked.background().raisedBy();
+            if (result != Result.PASSED || backgroundBegun() - before < limit) {
                 return result;
             }
         }

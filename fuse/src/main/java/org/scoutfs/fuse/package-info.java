@@ -9,7 +9,6 @@
  *   operation   each request, translated to the file system and back
  *   exclusive   what only mounts with that option need
  *   cache       what the kernel was given to keep, and how it is taken back when a cluster lock goes
- *   size        sizes of open files that other mounts make longer
  *   notify      the threads that send notifications
  *   file        open files, and what is stored into them through mappings
  *   mount       mount(2), the mount table, who uses a mount

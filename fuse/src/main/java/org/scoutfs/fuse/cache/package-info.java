@@ -9,6 +9,7 @@
  *   <li>{@link org.scoutfs.fuse.cache.Grants}: the timeouts of replies. Attributes and pages are kept until they are
  *       taken back ({@code InodeDropper}, {@code PageDropper}). Names expire by themselves ({@code NameLeases}),
  *       counted from when their callers have applied them ({@code PendingReplies}).
+ *   <li>{@link org.scoutfs.fuse.cache.FileSizes}: the kernel knows a size before it gets what lies behind the old one.
  *   <li>{@link org.scoutfs.fuse.cache.DirectoryNodes}: directories that another mount has moved.
  *   <li>{@link org.scoutfs.fuse.cache.MappedPages}: pages that this mount takes back for itself.
  * </ul>

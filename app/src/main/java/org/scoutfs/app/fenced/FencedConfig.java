@@ -222,7 +222,7 @@ record FencedConfig(
     int run(RequestScan.PendingFence request, FencedService.FencedLog log) throws InterruptedException {
         try {
             // The script may have been replaced since the configuration was read, as by the upgrade of its package.
-            ModuleScripts.refuse(this);
+            ModuleScripts.refuseBeforeFence(this);
         } catch (Unusable e) {
             log.error("cannot run " + NameText.of(script) + ": " + e.getMessage());
             return NOT_STARTED;

@@ -36,8 +36,10 @@ final class ModuleScripts {
     private static final int MAX_BYTES = 32 << 20;
     private static final int MAX_FILES = 100;
 
+    private static final long SEARCH_MS = 20_000;
+
     /** A script may name a path on the very volume that waits for the fence. */
-    private static final long HELPERS_MS = 2_000;
+    private static final long SEARCH_BEFORE_FENCE_MS = 2_000;
 
     private static final String PROGRAM = "\177ELF";
     private static final Pattern COMMENT = Pattern.compile("(?m)(^|\\h)#.*$");
@@ -51,6 +53,19 @@ final class ModuleScripts {
 
     /** @throws FencedConfig.Unusable if the script, its arguments or a script that they name know only the module */
     static void refuse(FencedConfig config) throws FencedConfig.Unusable {
+        if (!search(config, SEARCH_MS)) {
+            throw new FencedConfig.Unusable("a file that the fence script " + NameText.of(config.script())
+                    + " names cannot be read within " + SEARCH_MS / 1000 + " s: keep all that it uses on a local disk");
+        }
+    }
+
+    /** As {@link #refuse}, for a configuration that has passed it: a named file that hangs does not stop the fence. */
+    static void refuseBeforeFence(FencedConfig config) throws FencedConfig.Unusable {
+        search(config, SEARCH_BEFORE_FENCE_MS);
+    }
+
+    /** Returns whether the search has ended in time. */
+    private static boolean search(FencedConfig config, long timeoutMs) throws FencedConfig.Unusable {
         String name = NameText.of(config.script());
         String script;
         try {
@@ -70,11 +85,12 @@ final class ModuleScripts {
         String calls = script.startsWith(PROGRAM) ? name.replaceAll("[^!-~]", "") + " " : script + "\n";
         try {
             String helper = new TimedCalls<String>()
-                    .ask(Map.of(name, () -> findHelper(config, calls + arguments)), HELPERS_MS)
-                    .getOrDefault(name, "");
-            if (!helper.isEmpty()) {
+                    .ask(Map.of(name, () -> findHelper(config, calls + arguments)), timeoutMs)
+                    .get(name);
+            if (helper != null && !helper.isEmpty()) {
                 throw refusal(helper + ", which the fence script " + name + " may run,");
             }
+            return helper != null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FencedConfig.Unusable("interrupted while reading " + name);
@@ -150,7 +166,8 @@ final class ModuleScripts {
             Matcher sources = SOURCES.matcher(line);
             int sourcedFrom = sources.find() ? sources.end() : line.length();
             for (Matcher words = WORD.matcher(line); words.find(); ) {
-                boolean sourced = words.start() >= sourcedFrom && !line.substring(0, words.start()).contains(">");
+                boolean sourced = words.start() >= sourcedFrom
+                        && !line.substring(0, words.start()).contains(">");
                 String word = NameText.decode(words.group().getBytes(StandardCharsets.ISO_8859_1));
                 candidates(word, beside, searched).forEach(file -> found.add(new Named(file, sourced)));
             }

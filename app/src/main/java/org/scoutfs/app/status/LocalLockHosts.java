@@ -20,8 +20,8 @@ final class LocalLockHosts {
     /** The daemon waits three seconds for other hosts. */
     private static final long TIMEOUT_MS = 4_000;
 
-    private static final List<String> UNKNOWN = List.of("the mounts with local locks were not found in time;"
-            + " 'scoutfs locks' waits longer");
+    private static final List<String> UNKNOWN =
+            List.of("the mounts with local locks were not found in time;" + " 'scoutfs locks' waits longer");
 
     private LocalLockHosts() {}
 

@@ -8,9 +8,9 @@ import org.scoutfs.format.Magic;
 import org.scoutfs.format.VolumeLayout;
 
 /**
- * The record that an administrator has accepted a volume as open (spec/format/super-block.md#accepted-open-volumes).
- * It is a small block with nothing but a header, in the reserved start of the metadata device. No mount writes there,
- * and all writers write the same bytes, so the block needs no lock and may be written while the volume is mounted.
+ * The record that an administrator has accepted a volume as open (spec/format/super-block.md#accepted-open-volumes). It
+ * is a small block with nothing but a header, in the reserved start of the metadata device. No mount writes there, and
+ * all writers write the same bytes, so the block needs no lock and may be written while the volume is mounted.
  */
 public final class AcceptanceBlock {
     private static final long BLKNO = 13;

@@ -80,6 +80,7 @@ public final class ClientTarget implements FuzzTarget {
                         request(Command.OPEN_INO_MAP).with(HealthProbe.WRITE_TEST.toBytes())),
                 List.of(greeting, request(Command.ACTIVITY), response(Command.ACTIVITY)),
                 List.of(greeting, request(Command.FILE_LOCK_LIST)),
+                List.of(greeting, request(Command.FILE_GROWTH)),
                 List.of(
                         greeting,
                         response(Command.FILE_LOCKS),

@@ -76,8 +76,8 @@ public final class TestClient implements AutoCloseable {
         this.locks = new LockClient(client, volume.host, counters, 10_000);
         // The clock is real, and a pause of the machine must not commit in the middle of a test.
         triggers.arm("trans_no_quiet_commit");
-        this.transactions = new Transactions(
-                client, blocks, () -> volume.data.sizeBytes() >>> 12, volume.host, counters, triggers);
+        this.transactions =
+                new Transactions(client, blocks, () -> volume.data.sizeBytes() >>> 12, volume.host, counters, triggers);
         Forest forest = new Forest(client, blocks, volume.host.clock(), locks::lastRefreshGeneration, counters);
         ItemCache items = new ItemCache(forest, transactions, ITEM_CACHE_BYTES, counters);
         WeakItemCache weak = new WeakItemCache(superFile, blocks, volume.host.clock(), ITEM_CACHE_BYTES / 8, counters);

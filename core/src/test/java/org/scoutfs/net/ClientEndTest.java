@@ -121,7 +121,7 @@ class ClientEndTest {
                 server.close();
                 RawPeer again = client.accept();
                 Frame greeting = again.read();
-                long knows = Greeting.FLAG_ACTIVITY | Greeting.FLAG_EXCLUSIVE;
+                long knows = Greeting.FLAG_ACTIVITY | Greeting.FLAG_EXCLUSIVE | Greeting.FLAG_FILE_GROWTH;
                 assertThat(Greeting.of(greeting.payload()))
                         .isEqualTo(greeting(1, Greeting.FLAG_QUORUM | Greeting.FLAG_FAREWELL | knows));
                 ClientFixture.answer(again, greeting, 2);

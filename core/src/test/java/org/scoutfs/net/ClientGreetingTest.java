@@ -42,7 +42,11 @@ class ClientGreetingTest {
                     assertThat(greeting.header()).isEqualTo(header(2, 0, 2, 40, Command.GREETING));
                     assertThat(Greeting.of(greeting.payload()))
                             .isEqualTo(greeting(
-                                    0, Greeting.FLAG_QUORUM | Greeting.FLAG_ACTIVITY | Greeting.FLAG_EXCLUSIVE));
+                                    0,
+                                    Greeting.FLAG_QUORUM
+                                            | Greeting.FLAG_ACTIVITY
+                                            | Greeting.FLAG_EXCLUSIVE
+                                            | Greeting.FLAG_FILE_GROWTH));
                     ClientFixture.answer(server, greeting, 1);
                     assertThat(server.read().header()).isEqualTo(header(1, 0, 1, 48, Command.LOCK));
                 }

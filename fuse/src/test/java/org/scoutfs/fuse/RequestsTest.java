@@ -5,8 +5,10 @@ import static org.scoutfs.fuse.CountedMount.O_APPEND;
 import static org.scoutfs.fuse.CountedMount.O_CREATE_NEW;
 import static org.scoutfs.fuse.CountedMount.O_WRONLY;
 
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,9 +60,14 @@ class RequestsTest {
     }
 
     @Test
-    void keptFileIsRead() {
+    void fileIsReadAgain() {
         assertThat(mount.c.call("get", mount.m.path("d/f"))).startsWith("'");
-        mount.expect(Map.of("open", 1L, "release", 1L));
+        int[] linux = Stream.of(System.getProperty("os.version").split("\\D", 3))
+                .limit(2)
+                .mapToInt(Integer::parseInt)
+                .toArray();
+        boolean pastPages = Arrays.compare(linux, new int[] {6, 6}) >= 0;
+        mount.expect(pastPages ? Map.of("open", 1L, "read", 1L, "release", 1L) : Map.of("open", 1L, "release", 1L));
     }
 
     @Test

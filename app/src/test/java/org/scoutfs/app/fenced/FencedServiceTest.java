@@ -118,7 +118,8 @@ class FencedServiceTest {
         Path request = request(RID);
 
         awaitLine("looks for mounts in /sys/fs/scoutfs but not in /run/scoutfs");
-        Awaitility.await().until(() -> Files.readString(request.resolve("error")).equals("1"));
+        Awaitility.await()
+                .until(() -> Files.readString(request.resolve("error")).equals("1"));
 
         assertThat(request.resolve("fenced")).hasContent("0");
     }

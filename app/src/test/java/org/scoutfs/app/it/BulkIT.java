@@ -327,7 +327,8 @@ class BulkIT {
         Path into = Files.createDirectories(root.resolve("unpacked"));
         for (String format : List.of("posix", "gnu")) {
             in(dir, "tar --format=%s --xattrs -cf %s.tar packed".formatted(format, format));
-            succeeds("copy", "--verify", "--unpack", dir.resolve(format + ".tar").toString(), into.toString());
+            succeeds(
+                    "copy", "--verify", "--unpack", dir.resolve(format + ".tar").toString(), into.toString());
             assertThat(facts(into.resolve("packed"))).isEqualTo(facts(dir.resolve("packed")));
             assertThat(run("remove", into.resolve("packed").toString()).exitCode())
                     .isZero();

@@ -39,6 +39,9 @@ class EarlierReleasesIT {
     /** Its agents get their roles from the store's lock, and know neither the roster nor stamps. */
     private static final String WITHOUT_ROSTER = "7cac3497";
 
+    /** Its mounts keep file locks on their host, and read through the page cache. */
+    private static final String WITH_LOCAL_LOCKS = "7ff9044d";
+
     private static final List<String> OPEN = List.of("--open");
 
     private static final String ARCHIVES = "this agent archives";
@@ -64,7 +67,8 @@ class EarlierReleasesIT {
 
     /** The kernel of an exclusive mount has stopped sending OPEN. */
     @ParameterizedTest
-    @CsvSource({OLDEST + ",''", OLDEST + ",',exclusive'", LAST + ",''", LAST + ",',exclusive'"})
+    @CsvSource({OLDEST + ",''", OLDEST + ",',exclusive'", LAST + ",''", LAST + ",',exclusive'", WITH_LOCAL_LOCKS + ",''"
+    })
     void programsKeepWhatTheyHold(String commit, String moreOptions) throws Exception {
         build(commit);
         try (TestVolume volume = TestVolume.createOpen(dir, PORT)) {

@@ -24,8 +24,8 @@ public final class ByteSizes {
         private static final String EXPECTED =
                 "a number of bytes such as 4096, 0x1000 or 4K; K, M, G, T, P are powers of 1024";
 
-        private static final Pattern PRINTED = Pattern.compile(
-                "(\\d{1,20}(?:\\.\\d{1,20})?) *(?:([KMGTPE])(?:iB|B)?|B)", Pattern.CASE_INSENSITIVE);
+        private static final Pattern PRINTED =
+                Pattern.compile("(\\d{1,20}(?:\\.\\d{1,20})?) *(?:([KMGTPE])(?:iB|B)?|B)", Pattern.CASE_INSENSITIVE);
 
         LeadingZero zero() {
             return LeadingZero.DECIMAL;

@@ -34,7 +34,7 @@ class TimeSpanTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"300, 300", "0x1d, 29", "010, 8", "5m, 300", "1d, 86400"})
+    @CsvSource({"300, 300", "0x1d, 29", "010, 10", "5m, 300", "1d, 86400"})
     void readsNumbersAsOtherOptionsDo(String text, long seconds) {
         assertThat(new TimeSpan.OrNumber().convert(text)).isEqualTo(seconds);
     }

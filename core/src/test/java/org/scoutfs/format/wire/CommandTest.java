@@ -71,8 +71,8 @@ class CommandTest {
                 Command.COMMIT_LOG_MERGE,
                 Command.FAREWELL,
                 Command.FILE_LOCKS);
-        Set<Command> responseCloses =
-                EnumSet.of(Command.LOCK, Command.LOCK_RECOVER, Command.OPEN_INO_MAP, Command.FAREWELL);
+        Set<Command> responseCloses = EnumSet.of(
+                Command.LOCK, Command.LOCK_RECOVER, Command.OPEN_INO_MAP, Command.FAREWELL, Command.FILE_GROWTH);
         assertThat(command.wrongRequestCloses()).isEqualTo(requestCloses.contains(command));
         assertThat(command.wrongResponseCloses()).isEqualTo(responseCloses.contains(command));
     }
@@ -99,7 +99,7 @@ class CommandTest {
         "0, 0, 1, 0, 5, 0, 0, seq 0",
         "1, 0, 0, 0, 5, 0, 0, id 0",
         "1, 0, 1, 1101, 5, 0, 0, payload of 1101",
-        "1, 0, 1, 0, 24, 0, 0, unknown command 24",
+        "1, 0, 1, 0, 25, 0, 0, unknown command 25",
         "1, 0, 1, 0, 255, 1, 0, unknown command 255",
         "1, 0, 1, 0, 5, 2, 0, unknown flags 0x2",
         "1, 0, 1, 0, 5, 3, 0, unknown flags 0x3",

@@ -69,8 +69,8 @@ public final class FileSizes {
     }
 
     /**
-     * A file was opened, and {@link OpenFiles} has counted it. Its size is read under the cluster lock after that, so
-     * a mount that makes it longer later on will say so.
+     * A file was opened, and {@link OpenFiles} has counted it. Its size is read under the cluster lock after that, so a
+     * mount that makes it longer later on will say so.
      *
      * @param known whether the kernel was given the attributes that the file has now
      */
@@ -225,8 +225,8 @@ public final class FileSizes {
 
     /**
      * The current READ is about to fill pages with these bytes. A caller may have been waiting for one of the pages
-     * since the file was shorter, and will zero the new bytes in it. Nothing can stop that. So those bytes are not taken
-     * back from the kernel, and the page is dropped as soon as the caller is through.
+     * since the file was shorter, and will zero the new bytes in it. Nothing can stop that. So those bytes are not
+     * taken back from the kernel, and the page is dropped as soon as the caller is through.
      */
     public void guardAgainstCuts(long ino, long start, long end) {
         for (Cuts.Cut cut : cuts.blocked(ino)) {

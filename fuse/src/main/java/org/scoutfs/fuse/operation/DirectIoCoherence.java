@@ -140,7 +140,9 @@ final class DirectIoCoherence {
                 writable.overwrite(size, end(size, PAGE - size % PAGE));
             }
         }
-        if (!careful && newSize % PAGE != 0 && newSize < session.vfs.getattr(ino).size()) {
+        if (!careful
+                && newSize % PAGE != 0
+                && newSize < session.vfs.getattr(ino).size()) {
             mapped.dropBeforeCut(session.groups.of(ino), ino, newSize);
         }
         return session.vfs.setattr(who, ino, changes);

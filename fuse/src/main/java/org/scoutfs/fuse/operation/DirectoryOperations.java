@@ -152,7 +152,9 @@ public final class DirectoryOperations {
 
     private void giveSize(Exchange x, long ino, MemorySegment body, int at) {
         int rights = FileSizes.rights(
-                body.get(JAVA_INT, at + Attr.MODE), body.get(JAVA_INT, at + Attr.UID), body.get(JAVA_INT, at + Attr.GID));
+                body.get(JAVA_INT, at + Attr.MODE),
+                body.get(JAVA_INT, at + Attr.UID),
+                body.get(JAVA_INT, at + Attr.GID));
         session.cache.sizes().give(x, ino, body.get(JAVA_LONG, at + Attr.SIZE_BYTES), rights);
     }
 

@@ -10,9 +10,9 @@ public final class Failures {
     private Failures() {}
 
     /**
-     * As {@link #toKernel(Errno)} for a request that has failed. Python takes EAGAIN from a file for "no bytes yet", and
-     * then for the end of the file. So it goes only to callers who expect it: those of an ioctl or of a lock call that
-     * does not wait, and NFS servers, whose clients repeat the request.
+     * As {@link #toKernel(Errno)} for a request that has failed. Python takes EAGAIN from a file for "no bytes yet",
+     * and then for the end of the file. So it goes only to callers who expect it: those of an ioctl or of a lock call
+     * that does not wait, and NFS servers, whose clients repeat the request.
      */
     static int toKernel(Errno errno, Exchange x) {
         int opcode = x.request().opcode();
@@ -25,7 +25,9 @@ public final class Failures {
         return toKernel(errno);
     }
 
-    /** The same for a positive number of whoever ended a wait, known here or not. No caller expects EAGAIN of a wait. */
+    /**
+     * The same for a positive number of whoever ended a wait, known here or not. No caller expects EAGAIN of a wait.
+     */
     static int toKernel(int errno) {
         if (errno == Errno.ENOSYS.number()) {
             return toKernel(Errno.ENOSYS);

@@ -3,8 +3,9 @@ package org.scoutfs.fuse.transport;
 /**
  * Keeps the kernel's room for requests in the background free of those that wait. The kernel sends only so many reads
  * ahead, asynchronous reads and writes, write-backs and RELEASEs at a time, and makes further callers wait. Requests
- * that wait for a tape would stop them all. So they may take half of that room, and beyond that the kernel's limit rises
- * and falls with their number. A READ or WRITE does not say whether it was sent in the background, so each one counts.
+ * that wait for a tape would stop them all. So they may take half of that room, and beyond that the kernel's limit
+ * rises and falls with their number. A READ or WRITE does not say whether it was sent in the background, so each one
+ * counts.
  *
  * <p>The lock of {@link ParkedRequests} guards this, but for {@link #raisedBy}.
  */

@@ -13,8 +13,8 @@ import org.scoutfs.vfs.Vfs;
  * Signals for callers whose request is in flight. A caller sleeps until it is answered, also one that is being killed.
  *
  * <p>A wait for offline data ends with a signal that asks the caller to end ({@link #endsWait}). Everything else is
- * answered early only if the caller will not see the answer, because it is being killed: no other file system interrupts
- * a mkdir.
+ * answered early only if the caller will not see the answer, because it is being killed: no other file system
+ * interrupts a mkdir.
  *
  * <p>The kernel tells of the first signal alone, which may be followed by a kill, and over io_uring not even of that if
  * it came before the request: so callers are looked after as long as they wait. Safe for all threads.
@@ -102,8 +102,9 @@ public final class Interrupts {
 
     /**
      * Whether the signal that the kernel has reported for a request ends its wait. The kernel restarts an interrupted
-     * lock call, but hands the EINTR of a read or write to the program, whatever SA_RESTART says. A program that was only
-     * stopped and continued does not expect that, and {@code getline} and its like take it for the end of the file.
+     * lock call, but hands the EINTR of a read or write to the program, whatever SA_RESTART says. A program that was
+     * only stopped and continued does not expect that, and {@code getline} and its like take it for the end of the
+     * file.
      */
     static boolean endsWait(InFlight.View request, CallerState callers) {
         return request.opcode() == Opcode.SETLKW || callers.mayHaveEndingSignal(request.pid());

@@ -87,7 +87,8 @@ public final class Parked implements CallerThread.Place {
     /** The reader that had the request gives it up: it is safe from what that reader does next. */
     public void leaveReader() {
         if (queue < 0) {
-            copy = PageMemory.map(bytes).copyFrom(MemorySegment.ofArray(exchange.request().copy()));
+            copy = PageMemory.map(bytes)
+                    .copyFrom(MemorySegment.ofArray(exchange.request().copy()));
         } else {
             ((RingEntry) exchange.port()).shrink();
         }

@@ -24,13 +24,13 @@ import org.scoutfs.libc.Platform;
  * of such a request goes on with others. When the wait is over, a reader of the same kind ({@link ParkedSource})
  * executes the request again from its beginning, or answers with the error that ended the wait.
  *
- * <p>What comes over io_uring stays in its {@link RingEntry}, and its queue grows. What comes over the device is copied.
- * The limits below hold for both, and each is shared among users as a {@link WaitRoom}.
+ * <p>What comes over io_uring stays in its {@link RingEntry}, and its queue grows. What comes over the device is
+ * copied. The limits below hold for both, and each is shared among users as a {@link WaitRoom}.
  *
- * <p>The kernel holds the folios of a READ that fills pages locked until it is answered; {@code PageDropper} leaves them
- * out. It may also count it among requests in the background ({@link BackgroundRoom}). A READ of more than one page that
- * fills pages is readahead and does not wait at all: told so by an error, which nobody sees, the kernel asks again for
- * the one page that is wanted.
+ * <p>The kernel holds the folios of a READ that fills pages locked until it is answered; {@code PageDropper} leaves
+ * them out. It may also count it among requests in the background ({@link BackgroundRoom}). A READ of more than one
+ * page that fills pages is readahead and does not wait at all: told so by an error, which nobody sees, the kernel asks
+ * again for the one page that is wanted.
  *
  * <p>The lock is held for a few assignments, and now and then to set the kernel's limits. Safe for all threads.
  */

@@ -14,7 +14,6 @@ public interface RaceListener {
 
         @Override
         public void forgotten(long ino) {}
-
     };
 
     /** Attributes, or the end of the file that a short READ tells, were dropped: the inode had changed meanwhile. */

@@ -29,7 +29,8 @@ class SizeSenderTest {
             SizeSender sizes = new SizeSender(notifier, daemon.kernel.processes(), daemon.host.clock(), new Counters());
             long start = daemon.host.clock().nanoTime();
 
-            daemon.simulation.run(() -> assertThat(sizes.send(5, PAGE_BYTES, false)).isNotNull());
+            daemon.simulation.run(
+                    () -> assertThat(sizes.send(5, PAGE_BYTES, false)).isNotNull());
 
             assertThat(daemon.host.clock().nanoTime() - start).isLessThan(MILLISECOND);
             assertThat(read).isEmpty();

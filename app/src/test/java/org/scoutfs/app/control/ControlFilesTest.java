@@ -236,6 +236,6 @@ class ControlFilesTest {
         assertThat(trigger.text()).isEqualTo("0\n");
         assertThatThrownBy(() -> trigger.write("2")).isInstanceOf(FsException.class);
         assertThat(((ControlNode.Directory) debug.children().get("trigger")).children())
-                .hasSize(9);
+                .hasSize(10);
     }
 }

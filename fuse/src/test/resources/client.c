@@ -458,7 +458,9 @@ int main(void)
 {
 	static char line[65536];
 	struct sigaction a = {.sa_handler = on_signal};
-	sigaction(SIGUSR1, &a, NULL); /* without SA_RESTART: a wait ends with EINTR */
+	sigaction(SIGHUP, &a, NULL); /* without SA_RESTART: a wait ends with EINTR */
+	sigaction(SIGUSR1, &a, NULL);
+	sigaction(SIGALRM, &a, NULL);
 	buffer = aligned_alloc(4096, BUFFER);
 	memset(buffer, 'x', BUFFER);
 	while (fgets(line, sizeof line, stdin)) {

@@ -842,7 +842,7 @@ static void waiting(const char *dir, int fd, uint64_t ino)
 {
 	int rd = open(in(dir, "f"), O_RDONLY);
 	struct sigaction a = {.sa_handler = nothing};
-	sigaction(SIGUSR1, &a, NULL);
+	sigaction(SIGHUP, &a, NULL);
 	pthread_t t;
 	struct scoutfs_ioctl_data_waiting_entry e;
 
@@ -856,7 +856,7 @@ static void waiting(const char *dir, int fd, uint64_t ino)
 
 	pthread_create(&t, NULL, reader, &rd);
 	await_waiting(fd, ino);
-	pthread_kill(t, SIGUSR1);
+	pthread_kill(t, SIGHUP);
 	pthread_join(t, NULL);
 	printf("reader %s\n", reader_text);
 

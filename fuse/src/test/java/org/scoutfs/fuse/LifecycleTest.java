@@ -157,7 +157,7 @@ class LifecycleTest {
             Gates.Gate gate = m.vfs.gates.close("fsync", ino);
             CompletableFuture<String> fsync = c.later("fsync", fd);
             await().until(() -> gate.waiting() == 1);
-            c.signal("USR1");
+            c.signal("HUP");
             assertThat(fsync.get(5, SECONDS)).isEqualTo("-4");
             assertThat(gate.waiting()).isZero();
             gate.open();
@@ -193,7 +193,7 @@ class LifecycleTest {
             Client patient = m.client();
             CompletableFuture<String> waits = patient.later("stat", m.path("d/y"));
             await().until(() -> m.mount.waitingCount() == 2);
-            patient.signal("USR1");
+            patient.signal("HUP");
             killed.signal("KILL");
             assertThat(killed.ended(5)).isTrue();
             await().until(() -> m.mount.waitingCount() == 1);

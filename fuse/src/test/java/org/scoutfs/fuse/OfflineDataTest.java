@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.OpenFile;
@@ -128,8 +130,22 @@ class OfflineDataTest {
             client.signal("CONT");
         }
         // The kernel does not report a second signal.
-        ended.signal("USR1");
+        ended.signal("HUP");
         assertThat(answer(interrupted)).isEqualTo("-4");
+        m.a.stage(file, 0, 16 * BLOCK, 5);
+        assertThat(answer(reader)).isEqualTo("4096");
+    }
+
+    /** C programs take the EINTR of a read for the end of the file, and SA_RESTART does not spare them that. */
+    @ParameterizedTest
+    @ValueSource(strings = {"USR1", "ALRM"})
+    void aSignalThatOnlyInformsDoesNotEndAWait(String signal) throws Exception {
+        OpenFile file = offline("f");
+        Client informed = m.client();
+        CompletableFuture<String> reader = read(informed, m.a.path("f"), 0, 0, BLOCK);
+        awaitWaiting(new Waiting(file.ino(), 0, READ));
+        informed.signal(signal);
+        await().until(() -> m.a.count("fuse_op_interrupt") == 1);
         m.a.stage(file, 0, 16 * BLOCK, 5);
         assertThat(answer(reader)).isEqualTo("4096");
     }
@@ -142,7 +158,7 @@ class OfflineDataTest {
         Client killed = m.client();
         read(killed, m.a.path("f"), 0, 5 * BLOCK, BLOCK);
         awaitWaiting(new Waiting(file.ino(), 0, READ), new Waiting(file.ino(), 5, READ));
-        signalled.signal("USR1");
+        signalled.signal("HUP");
         assertThat(answer(first)).isEqualTo("-4");
         killed.signal("KILL");
         assertThat(killed.ended(10)).isTrue();
@@ -272,7 +288,7 @@ class OfflineDataTest {
         m.a.release(file, 0, 16 * BLOCK);
         CompletableFuture<String> again = reader.later("check", fd, 0, 16 * BLOCK, 5);
         awaitWaiting(new Waiting(file.ino(), 0, READ));
-        reader.signal("USR1");
+        reader.signal("HUP");
         assertThat(answer(again)).isEqualTo("-4");
         CompletableFuture<String> third = reader.later("check", fd, BLOCK, 2 * BLOCK, 5);
         awaitWaiting(new Waiting(file.ino(), 1, READ));

@@ -28,10 +28,11 @@ public final class CallerState {
             1L << 2 | 1L << 3 | 1L << 4 | 1L << 5 | 1L << 6 | 1L << 7 | 1L << 10 | 1L << 23 | 1L << 24 | 1L << 30;
 
     /**
-     * Signals after which a program expects to go on as before: CHLD, CONT, STOP, TSTP, TTIN, TTOU, URG, the two of
-     * profilers, WINCH, and the one by which the C library changes the ids of all threads.
+     * Signals after which a program expects to go on as before: USR1, USR2, PIPE, ALRM, CHLD, CONT, STOP, TSTP, TTIN,
+     * TTOU, URG, the two of profilers, WINCH, IO, and the one by which the C library changes the ids of all threads.
+     * One that ends the program, because it has no handler, makes a SIGKILL pending.
      */
-    private static final long HARMLESS = 0x7fL << 16 | 0x7L << 25 | 1L << 32;
+    private static final long HARMLESS = 1L << 9 | 0x7L << 11 | 0x7fL << 16 | 0xfL << 25 | 1L << 32;
 
     /**
      * System calls that begin anew when the kernel is told ESTALE for any name on their path, by number. Those that

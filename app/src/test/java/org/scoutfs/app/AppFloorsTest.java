@@ -56,9 +56,9 @@ class AppFloorsTest {
             "archive.tape.maintenance",
             "archive.tape.agent",
             "archive archive.tape",
-            "app.bulk app.facts app.mounted app.requestfiles app.usercommands app.quota",
+            "app.bulk app.facts app.requestfiles app.usercommands app.quota",
             "app.archive app.demo app.locks app.scrub app.status app.support app.top",
-            "app.fenced app.metrics app.tape",
+            "app.fenced app.metrics app.mounted app.tape",
             "app");
 
     private static final Map<String, Integer> FLOOR_OF = floorOf();

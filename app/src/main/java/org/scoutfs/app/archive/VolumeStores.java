@@ -25,7 +25,7 @@ final class VolumeStores implements AutoCloseable {
      * How long a command waits for the other stores to open once the first one is open. On a busy host, loading the
      * client for buckets alone may take more than ten seconds.
      */
-    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(60);
+    static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /**
      * How long a change of the settings waits for the other stores to open. A store that is late gets the change from
@@ -81,10 +81,11 @@ final class VolumeStores implements AutoCloseable {
 
     /** Opens the usable stores of some settings. Some or all may be missing. */
     StoreSet open(ArchiveSettings settings) throws FsException, IOException {
-        return open(settings, OPEN_NANOS);
+        return open(path, host, settings, OPEN_NANOS);
     }
 
-    private StoreSet open(ArchiveSettings settings, long timeoutNanos) throws FsException, IOException {
+    static StoreSet open(String path, Host host, ArchiveSettings settings, long timeoutNanos)
+            throws FsException, IOException {
         StorageOptions options = new S3Options().forMount(ArchiveTarget.mountPoint(path));
         return new StoreOpener(place -> Storages.openStore(place, options, host), host, timeoutNanos)
                 .openKnown(settings)
@@ -100,7 +101,7 @@ final class VolumeStores implements AutoCloseable {
 
     /** Writes the settings of the volume to its stores. That may take minutes if a store hangs. */
     void publish(ArchiveSettings changed) throws FsException, IOException {
-        try (StoreSet stores = open(changed, PUBLISH_NANOS)) {
+        try (StoreSet stores = open(path, host, changed, PUBLISH_NANOS)) {
             stores.writeSettings(volume, log);
             stores.missing()
                     .forEach(store -> log.problem("the volume has the change, and an agent will write it to the store "

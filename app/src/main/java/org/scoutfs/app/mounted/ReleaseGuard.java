@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.archive.StoredCopies;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.rules.Rule;
@@ -25,8 +26,8 @@ import org.scoutfs.vfs.ArchiveQueries.HiddenNames;
 import org.scoutfs.vfs.ArchiveQueries.XattrPosition;
 
 /**
- * Keeps {@code scoutfs release} from destroying contents that no store of the volume has. It trusts the file's records
- * and asks no store. It needs only calls that the kernel module has too, and that the file's owner may make.
+ * Keeps {@code scoutfs release} from destroying contents that no store of the volume has. It needs only calls that the
+ * kernel module has too, and that the file's owner may make.
  */
 final class ReleaseGuard {
     private static final int LIST_BYTES = 64 << 10;
@@ -60,12 +61,23 @@ final class ReleaseGuard {
                         stat.ctime())
                 .toFacts(stat.ino(), FileFacts.attributes(hiddenNames(file), name -> FileCalls.getXattr(file, name)));
         FileStatus status = new FileStatus(facts, Rule.UNKNOWN, Set.of(), settings.unusable());
-        if (status.hasContents() && status.copies().stream().allMatch(copy -> settings.store(copy.store()) == null)) {
-            throw new FsException(
-                    Errno.EPERM,
-                    "'" + path + "' is not released, because no store of the volume has its present contents;"
-                            + " 'scoutfs archive release' releases it once it is archived");
+        if (!status.hasContents()) {
+            return;
         }
+        if (status.copies().isEmpty()) {
+            throw refusal(path, "has its present contents");
+        }
+        String why = StoredCopies.whyNone(path, settings, status.copies());
+        if (why != null) {
+            throw refusal(path, "confirms its copy (" + why + ")");
+        }
+    }
+
+    private static FsException refusal(String path, String what) {
+        return new FsException(
+                Errno.EPERM,
+                "'" + path + "' is not released, because no store of the volume " + what
+                        + "; 'scoutfs archive release' releases it once it is archived");
     }
 
     private static List<byte[]> hiddenNames(IoctlFile file) throws FsException {

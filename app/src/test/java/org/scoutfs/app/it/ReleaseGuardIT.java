@@ -71,6 +71,27 @@ class ReleaseGuardIT {
             assertThat(releaseWithoutRights(archived).exitCode()).isZero();
             assertThat(stat("offline_blocks", archived)).isEqualTo("1");
 
+            Programs.succeed(
+                    60,
+                    List.of(
+                            "cp",
+                            "-a",
+                            dir.resolve("cold").toString(),
+                            dir.resolve("earlier").toString()));
+            Path lost = Files.writeString(folder.resolve("lost"), "only here");
+            archive("run", "--once", "-p", place);
+            Files.move(dir.resolve("cold"), dir.resolve("away"));
+            assertThat(release(lost).err()).contains("confirms its copy");
+            Programs.succeed(
+                    60,
+                    List.of(
+                            "cp",
+                            "-a",
+                            dir.resolve("earlier").toString(),
+                            dir.resolve("cold").toString()));
+            assertThat(release(lost).err()).contains("confirms its copy");
+            assertThat(lost).hasContent("only here");
+
             Files.setPosixFilePermissions(volume.mountPoint(), PosixFilePermissions.fromString("--x--x--x"));
             assertThat(releaseWithoutRights(changed).output()).contains("not known whether the volume has stores");
 

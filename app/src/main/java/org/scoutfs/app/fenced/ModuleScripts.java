@@ -30,8 +30,11 @@ import org.scoutfs.libc.NameText;
 final class ModuleScripts {
     private static final String MODULE_MOUNTS = "/sys/fs/scoutfs";
 
-    /** A script finds our mounts by their directories, or by their locks in /proc/locks as fence-local does. */
-    private static final List<String> OWN_MOUNTS = List.of("/run/scoutfs", "OFDLCK");
+    /**
+     * A script finds our mounts by their directories, or by their locks in /proc/locks as fence-local does. A lock file
+     * or log with a similar path does not count.
+     */
+    private static final Pattern OWN_MOUNTS = Pattern.compile("/run/scoutfs(?![-.\\w]|/(?!f\\.)\\w)|OFDLCK");
 
     private static final int MAX_BYTES = 32 << 20;
     private static final int MAX_FILES = 100;
@@ -104,7 +107,7 @@ final class ModuleScripts {
     }
 
     private static boolean knowsOnlyModule(String text) {
-        return text.contains(MODULE_MOUNTS) && OWN_MOUNTS.stream().noneMatch(text::contains);
+        return text.contains(MODULE_MOUNTS) && !OWN_MOUNTS.matcher(text).find();
     }
 
     /** Returns a character for each byte, without the comments of a script. */

@@ -65,6 +65,12 @@ class ModuleScriptsTest {
         assertAccepted(script("new", "exit 1 # It no longer looks at /sys/fs/scoutfs.\n"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"exec 9> /run/scoutfs-fence.lock", "date >> /var/run/scoutfs/fence.log"})
+    void similarPathsDoNotCount(String line) throws Exception {
+        assertRefused(script("old", line + "\n" + ASKS_SYSFS), "", "old");
+    }
+
     @Test
     void linksAndArgumentsAreFollowed() throws Exception {
         Path vendor = script("vendor", ASKS_SYSFS);

@@ -180,7 +180,7 @@ groups:
           severity: warning
         annotations:
           summary: "Volume {{ $labels.fsid }}: the volume is open: whoever reaches its ports, also a local user, can destroy it"
-          description: "Unmount it everywhere and run 'scoutfs secure on META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
+          description: "Unmount it everywhere and run 'scoutfs secure on -F META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
 
       - alert: ScoutfsHostNotHeard
         expr: scoutfs_stall_seconds{kind="contact"}

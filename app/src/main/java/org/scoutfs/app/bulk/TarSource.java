@@ -59,7 +59,7 @@ final class TarSource {
         } catch (IOException e) {
             // what came before it stays; an end that comes too early has no message
             String why = Objects.requireNonNullElse(e.getMessage(), "the archive ends in the middle of a file");
-            task.report().failed(path, Errno.EIO, why);
+            task.report().failed(path, Errno.EINVAL, why);
         }
         leave(0);
     }

@@ -153,7 +153,7 @@ class LocalCopyTest implements Report {
             new TarSource("y.tar", new ByteArrayInputStream(archive), task).copy();
             target.finish();
         }
-        assertThat(failures).containsExactly("x.tar EIO the archive ends in the middle of a file");
+        assertThat(failures).containsExactly("x.tar EINVAL the archive ends in the middle of a file");
         assertThat(to.resolve("file")).hasContent("x".repeat(600));
     }
 

@@ -155,7 +155,7 @@ class StatusCommandTest {
 
         writeRoster(mount, false, false);
         assertThat(status().exitCode()).isOne();
-        assertThat(status().out()).contains("the volume is open", "secure on /dev/meta'", "accept-open -p /mnt/a'");
+        assertThat(status().out()).contains("the volume is open", "secure on -F /dev/meta'", "accept-open -p /mnt/a'");
         assertThat(InProcess.run("metrics", "--mounts", run.toString()).out()).contains(metric + "1");
 
         for (boolean secure : List.of(true, false)) {

@@ -4,6 +4,7 @@ import static org.scoutfs.fuse.cache.KernelGroup.ATTRIBUTES;
 import static org.scoutfs.fuse.cache.KernelGroup.LISTING;
 import static org.scoutfs.fuse.cache.KernelGroup.NAMES;
 import static org.scoutfs.fuse.cache.KernelGroup.PAGES;
+import static org.scoutfs.fuse.cache.KernelGroup.UNFINISHED;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -226,15 +227,15 @@ public final class KernelCache implements CacheOwner {
 
     /**
      * A request has changed names in a directory. The kernel knows that only of the node id that the request came by: a
-     * listing that it has kept by another one goes (D4).
+     * listing that it has kept by another one goes (D4). So does one that it has not finished (D8).
      */
     public void changedNames(Exchange x, long dir) {
         groups.of(dir).countChange();
         overtaken.changedNames(x.request().pid(), dir);
-        if (directories.isSplit(dir)) {
+        if (directories.isSplit(dir) || groups.of(dir).has(dir, UNFINISHED)) {
             CallerThread.beforeBlocking();
             replies.overtake(view -> view.node() == dir);
-            dropListings(with(List.of(groups.of(dir).take(dir, LISTING)), LISTING));
+            dropListings(with(List.of(groups.of(dir).take(dir, LISTING | UNFINISHED)), LISTING));
         }
     }
 

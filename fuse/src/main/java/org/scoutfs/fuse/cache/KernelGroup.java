@@ -43,7 +43,10 @@ public final class KernelGroup {
     /** It may have names of this directory with a timeout. */
     static final long NAMES = 1L << 59;
 
-    private static final long LOOKUPS = NAMES - 1;
+    /** Its listing of this directory may lack the end. */
+    public static final long UNFINISHED = 1L << 58;
+
+    private static final long LOOKUPS = UNFINISHED - 1;
     private static final long NEVER = Long.MIN_VALUE;
 
     /** After a change of hands a group is contended for the calm time, and shared for so many times as long. */
@@ -157,7 +160,7 @@ public final class KernelGroup {
 
     /** Counts lookups that an earlier daemon has given, with all that it may have given besides. */
     synchronized void inherit(long ino, long lookups, long sinceNanos) {
-        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | LISTING | NAMES);
+        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | LISTING | UNFINISHED | NAMES);
         namesLastUntil(sinceNanos + rules.nameNanos);
     }
 
@@ -193,10 +196,15 @@ public final class KernelGroup {
     /** Sets a flag. @return false: the kernel does not know the inode, and nothing is noted */
     public synchronized boolean mark(long ino, long flag) {
         long value = inodes.get(ino);
-        if (value != 0 && (value & flag) == 0) {
+        if (value != 0 && (value & flag) != flag) {
             inodes.put(ino, value | flag);
         }
         return value != 0;
+    }
+
+    /** The kernel has got the end of a listing. */
+    public synchronized void finishListing(long dir) {
+        take(dir, UNFINISHED);
     }
 
     @GuardedBy("this")

@@ -128,7 +128,12 @@ public final class DirectoryOperations {
      * @return body length
      */
     private int end(Exchange x, Handle handle) {
-        if (handle.direct || handle.listedAt == session.groups.of(handle.ino()).changes()) {
+        if (handle.direct) {
+            return 0;
+        }
+        KernelGroup group = session.groups.of(handle.ino());
+        if (handle.listedAt == group.changes()) {
+            group.finishListing(handle.ino());
             return 0;
         }
         x.reply().put64(0, 0);
@@ -173,7 +178,8 @@ public final class DirectoryOperations {
             return false;
         }
         long dir = handle.ino();
-        if (session.groups.of(dir).giveContents(dir, KernelGroup.LISTING, x.since(), false) && !x.isOvertaken()) {
+        long flags = KernelGroup.LISTING | KernelGroup.UNFINISHED;
+        if (session.groups.of(dir).giveContents(dir, flags, x.since(), false) && !x.isOvertaken()) {
             return false;
         }
         x.closeWindow();

@@ -69,6 +69,25 @@ class FindingsTest {
         });
     }
 
+    @Test
+    void aNewListingDoesNotCompleteAnOldOne() throws Exception {
+        run(LinuxVersion.V6_1, 1, caller -> {
+            create(caller, "f1");
+            create(caller, "f2");
+            create(caller, "f3");
+            create(caller, "f4");
+            OpenDirectory old = openRoot(caller);
+            OpenDirectory slow = openRoot(caller);
+            OpenDirectory fast = openRoot(caller);
+            assertThat(old.next(Looks.LISTING_BYTES)).containsExactly(".", "..", "f1", "f2", "f3", "f4");
+            new PathChanges(caller, caller.kernelDoor()).unlink("f3");
+            assertThat(slow.next(3 * 24)).containsExactly(".", "..", "f1");
+            assertThat(fast.next(Looks.LISTING_BYTES)).containsExactly(".", "..", "f1", "f2", "f4");
+            assertThat(fast.next(Looks.LISTING_BYTES)).isEmpty();
+            assertThat(slow.next(Looks.LISTING_BYTES)).containsExactly("f2", "f4");
+        });
+    }
+
     /** The first change has cleared the directory's flags, and still waits for its names to expire. */
     @Test
     void aSecondChangeBesideTheKernelWaitsForNamesToo() throws Exception {

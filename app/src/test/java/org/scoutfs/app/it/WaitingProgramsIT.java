@@ -27,6 +27,7 @@ class WaitingProgramsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"transport=auto", "transport=device"})
+    @Tag("system")
     void aJobArrayWaitsThroughARestartAndIsServed(String transport) throws Exception {
         Programs.require("python3");
         try (TestVolume volume = TestVolume.create(dir, PORT)) {

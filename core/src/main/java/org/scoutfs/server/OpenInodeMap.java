@@ -1,6 +1,7 @@
 package org.scoutfs.server;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,7 +25,7 @@ import org.scoutfs.format.wire.OpenInoMapArgs;
  * (spec/cluster/requests.md#file_growth).
  *
  * <p>Queries wait until every mount of the last server has greeted: an answer before that would not know their files. A
- * mount that died delays all queries until it is fenced and removed. One that joins later need not be asked: it cannot
+ * mount that died delays deletions until it is fenced and removed. One that joins later need not be asked: it cannot
  * take up an inode of the group while the asking mount holds its write lock.
  *
  * <p>Any thread; one lock, below it only the network's send queues.
@@ -57,6 +58,7 @@ final class OpenInodeMap {
     private final Set<Long> mounts = new LinkedHashSet<>();
     private final List<Query> waiting = new ArrayList<>();
     private final Map<Long, Query> asked = new HashMap<>();
+    private Set<Long> silent = Set.of();
     /** Ids in use start at 1: 0 is free for probes of a connection (spec/cluster/messages.md#connections). */
     private long lastId;
 
@@ -146,6 +148,33 @@ final class OpenInodeMap {
         }
     }
 
+    /**
+     * These mounts have not answered for a while. Writers do not wait for them: one that is cut off can show no new
+     * bytes, and may have nothing open at all.
+     */
+    void setSilent(Set<Long> rids) throws FsException {
+        lock.lock();
+        try {
+            silent = rids;
+            for (Map.Entry<Long, Query> entry : List.copyOf(asked.entrySet())) {
+                if (leaveOutSilent(entry.getValue())) {
+                    finish(entry.getKey(), entry.getValue());
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean leaveOutSilent(Query query) {
+        boolean any = query.command == Command.FILE_GROWTH && query.targets.removeAll(silent);
+        if (any) {
+            // They may have any file open, so the writer has to announce its next growth too.
+            Arrays.fill(query.bits, -1);
+        }
+        return any;
+    }
+
     /** The answers that queries wait for. */
     List<Demand> demands() {
         List<Demand> demands = new ArrayList<>();
@@ -195,6 +224,7 @@ final class OpenInodeMap {
         long id = ++lastId;
         query.targets.addAll(mounts);
         query.targets.remove(query.origin);
+        leaveOutSilent(query);
         asked.put(id, query);
         try {
             byte[] payload = query.payload.apply(id);

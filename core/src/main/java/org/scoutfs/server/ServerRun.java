@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.Errno;
@@ -452,6 +453,11 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
                             rid,
                             address,
                             recovers ? FenceRequest.Reason.CLIENT_RECOVERY : FenceRequest.Reason.CLIENT_RECONNECT);
+        }
+
+        @Override
+        public void silent(Set<Long> rids) throws FsException {
+            openInodes.setSilent(rids);
         }
 
         @Override

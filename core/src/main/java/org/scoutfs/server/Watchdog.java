@@ -9,8 +9,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -51,6 +53,9 @@ final class Watchdog {
     /** So many device timeouts pass before a mount is fenced whose fault is less certain or less urgent. */
     private static final int LONG_TIMEOUTS = 4;
 
+    /** Writers wait so long for a mount that is to learn the new size of a file. */
+    private static final long GROWTH_NANOS = SECONDS.toNanos(5);
+
     private static final String RECOVERY = "its recovery";
 
     /** The server that is watched. */
@@ -68,6 +73,9 @@ final class Watchdog {
 
         /** Has a mount fenced, for a reason that is a phrase for the log. */
         void fence(long rid, InetAddr address, String reason);
+
+        /** These mounts, and no others, have not answered for some seconds. */
+        void silent(Set<Long> rids) throws FsException;
 
         /** A mount that was silent or lacked its devices is back. */
         void returned();
@@ -189,6 +197,10 @@ final class Watchdog {
         recovering.forEach(late -> addresses.put(late.rid(), late.addr()));
         greeted.forEach((rid, client) -> addresses.put(rid, client.addr()));
         mounts.keySet().retainAll(addresses.keySet());
+        subject.silent(mounts.entrySet().stream()
+                .filter(mount -> mount.getValue().owedNanos(now) > GROWTH_NANOS)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet()));
 
         DeviceStalls own = rules.devices().stalls();
         superseded = votesNeeded > 1 && greeted.containsKey(ownRid) && !network.isConnected(ownRid);

@@ -2,9 +2,11 @@ package org.scoutfs.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.wire.FileGrowth;
 import org.scoutfs.format.wire.OpenInoMap;
 import org.scoutfs.format.wire.OpenInoMapArgs;
 
@@ -44,6 +46,26 @@ class OpenInodeMapTest {
         OpenInoMap result = OpenInoMap.of(answer.payload);
         assertThat(result.isSet(5) && result.isSet(1023) && !result.isSet(6)).isTrue();
         map.response(3, bits(args, 0));
+    }
+
+    @Test
+    void aSilentMountHoldsUpDeletionsButNoWriters() throws Exception {
+        join(1, 2);
+        FakePeers.Answer deletion = ask(1);
+        FakePeers.Answer first = grow();
+        assertThat(first.isAnswered()).isFalse();
+        map.setSilent(Set.of(2L));
+        assertThat(OpenInoMap.of(first.payload).isSet(5)).isTrue();
+        assertThat(OpenInoMap.of(grow().payload).isSet(5)).isTrue();
+        assertThat(deletion.isAnswered()).isFalse();
+        map.setSilent(Set.of());
+        assertThat(grow().isAnswered()).isFalse();
+    }
+
+    private FakePeers.Answer grow() throws Exception {
+        FakePeers.Answer answer = peers.answerTo(1);
+        map.request(1, new FileGrowth(GROUP * 1024 + 5, 0, 100), answer);
+        return answer;
     }
 
     @Test

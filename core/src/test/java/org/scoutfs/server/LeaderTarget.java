@@ -59,7 +59,7 @@ public final class LeaderTarget implements FuzzTarget {
                 List.of(GREETING, request(Command.FILE_LOCK_LIST), response(Command.FILE_LOCK_LIST)),
                 List.of(GREETING, request(Command.FILE_LOCKS), response(Command.FILE_LOCKS)),
                 List.of(GREETING, request(Command.DATA_PROOF)),
-                List.of(GREETING, request(Command.FILE_GROWTH), response(Command.FILE_GROWTH)),
+                List.of(GREETING, request(Command.FILE_GROWTH)),
                 List.of(GREETING, request(Command.FAREWELL)),
                 List.of(
                         GREETING_AGAIN,

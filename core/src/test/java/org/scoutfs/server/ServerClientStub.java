@@ -16,6 +16,7 @@ import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.Key;
 import org.scoutfs.format.LogTrees;
 import org.scoutfs.format.wire.Command;
+import org.scoutfs.format.wire.FileGrowth;
 import org.scoutfs.format.wire.LockMessage;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.format.wire.LockRecover;
@@ -65,6 +66,10 @@ final class ServerClientStub {
             bits[0] = rid;
             log.add("open map");
             request.reply(new OpenInoMap(args, bits).toBytes());
+        });
+        handlers.put(Command.FILE_GROWTH, request -> {
+            OpenInoMapArgs args = FileGrowth.of(request.payload()).args();
+            request.reply(new OpenInoMap(args, new long[OpenInoMap.WORDS]).toBytes());
         });
         handlers.put(Command.SYNC_LOG_TREES, request -> {
             log.add("sync");

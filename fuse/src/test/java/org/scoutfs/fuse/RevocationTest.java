@@ -75,13 +75,16 @@ class RevocationTest {
         mount(options().withNames(60_000));
         c.call("stat", m.path("d/f"));
         c.call("stat", m.path("d/none"));
+        long map = c.number("mmap", c.number("open", m.path("d/f"), 0), 3, 1);
+        assertThat(c.number("peek", map, 0)).isEqualTo('o');
+        c.call("stat", m.path("d/f"));
         long lookups = m.count("fuse_op_lookup");
         long getattrs = m.count("fuse_op_getattr");
         long reads = m.count("fuse_op_read");
         for (int i = 0; i < 100; i++) {
             assertThat(c.call("stat", m.path("d/f"))).contains(" 100644 1 3 ");
             assertThat(c.number("stat", m.path("d/none"))).isEqualTo(-2);
-            assertThat(c.call("get", m.path("d/f"))).isEqualTo("'old'");
+            assertThat(c.number("peek", map, 0)).isEqualTo('o');
         }
         assertThat(m.count("fuse_op_lookup")).isEqualTo(lookups);
         assertThat(m.count("fuse_op_getattr")).isEqualTo(getattrs);
@@ -319,12 +322,13 @@ class RevocationTest {
         assertThat(c.number("check", in, 0, 4 << 20, 2)).isEqualTo(4 << 20);
     }
 
-    /** The read has taken its bytes under the old lock and is slow to deliver them. */
+    /** The read for a page has taken its bytes under the old lock and is slow to deliver them. */
     @Test
     void readThatWasOvertakenByARevocationIsDoneAgain() throws Exception {
         revoke(file, () -> store(file, 0, "aaa"));
+        long map = other.number("mmap", other.number("open", m.path("d/f"), 0), 3, 1);
         Gates.Gate gate = m.vfs.gates.close("read", file);
-        CompletableFuture<String> read = other.later("get", m.path("d/f"));
+        CompletableFuture<String> read = other.later("peek", map, 0);
         await().until(() -> gate.waiting() == 1);
         MemoryVfs.Revocation revocation = m.vfs.revoke(file);
         within5s(() -> revocation.tellOwner(false));
@@ -332,7 +336,7 @@ class RevocationTest {
         store(file, 0, "bbb");
         gate.open();
         revocation.finish();
-        assertThat(read.get(5, SECONDS)).isEqualTo("'bbb'");
+        assertThat(read.get(5, SECONDS)).isEqualTo(Integer.toString('b'));
         assertThat(c.call("get", m.path("d/f"))).isEqualTo("'bbb'");
         assertThat(m.count("fuse_repeated_reads")).isEqualTo(1);
     }

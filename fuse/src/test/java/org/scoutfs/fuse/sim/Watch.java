@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -154,6 +155,7 @@ final class Watch {
                 }
                 yield cells.toString();
             }
+            case long[] bits -> BitSet.valueOf(bits).toString();
             case SystemCalls.Mapping _, AutoCloseable _ -> "done";
             default -> value.toString();
         };

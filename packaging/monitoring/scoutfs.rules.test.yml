@@ -197,7 +197,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, fsid: "1"}
             exp_annotations:
-              summary: "Volume 1: the volume is open: whoever reaches its ports, also a local user, can destroy it"
+              summary: "Volume 1: the volume is open: anybody who reaches its ports, also a local user, can destroy it"
               description: "Unmount it everywhere and run 'scoutfs secure on -F META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
       - alertname: ScoutfsFileLocksRefused
         eval_time: 50s

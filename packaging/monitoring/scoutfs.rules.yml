@@ -179,7 +179,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Volume {{ $labels.fsid }}: the volume is open: whoever reaches its ports, also a local user, can destroy it"
+          summary: "Volume {{ $labels.fsid }}: the volume is open: anybody who reaches its ports, also a local user, can destroy it"
           description: "Unmount it everywhere and run 'scoutfs secure on -F META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
 
       - alert: ScoutfsHostNotHeard

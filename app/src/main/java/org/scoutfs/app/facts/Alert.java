@@ -194,7 +194,7 @@ public enum Alert {
             "If the missing host led, another one leads since."),
     VOLUME_OPEN(
             Severity.WARNING,
-            "the volume is open: whoever reaches its ports, also a local user, can destroy it",
+            "the volume is open: anybody who reaches its ports, also a local user, can destroy it",
             "unmount it everywhere and run 'scoutfs secure on -F {META}'. If the kernel module has to mount it, see"
                     + " access.md and run 'scoutfs secure accept-open -p MOUNT'",
             "The alert does not come for a volume that was made with 'scoutfs mkfs --open'."),

@@ -29,6 +29,7 @@ final class SettingValues {
             case HIGH_WATER -> value > 100 ? NONE : value + " %";
             case LOW_WATER -> value < 0 ? BELOW_HIGH : value + " %";
             case KEEP_PAST -> value == TimeSpan.FOREVER ? FOREVER : span(value);
+            case MIN_COPIES -> Long.toString(value);
             default -> value < 0 ? NEVER : span(value);
         };
     }

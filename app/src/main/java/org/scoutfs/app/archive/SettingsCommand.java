@@ -53,6 +53,14 @@ final class SettingsCommand extends ListingCommand {
                     + " this long, or 'forever'. Prune permanently deletes older ones. Default: 1d.")
     private @Nullable Long keepPast;
 
+    @Option(
+            names = "--min-copies",
+            paramLabel = "N",
+            description = "Release a file only when it has this many lasting copies, or as many as its rule names"
+                    + " stores. Stores on one file system count once. With 1, a released file is lost with its"
+                    + " store. Default: 2.")
+    private @Nullable Long minCopies;
+
     @Option(names = "--unset", paramLabel = "NAME", split = ",", description = "Reset this setting to its default.")
     private List<String> unset = List.of();
 
@@ -63,6 +71,12 @@ final class SettingsCommand extends ListingCommand {
         Map<Setting, Long> given = policy.given();
         if (keepPast != null) {
             given.put(Setting.KEEP_PAST, keepPast);
+        }
+        if (minCopies != null) {
+            if (minCopies < 1 || minCopies > ArchiveSettings.MAX_STORES) {
+                throw mistake("--min-copies takes a number from 1 to " + ArchiveSettings.MAX_STORES);
+            }
+            given.put(Setting.MIN_COPIES, minCopies);
         }
         List<Setting> removed = unset.stream().map(this::setting).toList();
         if (!Collections.disjoint(removed, given.keySet())) {

@@ -20,7 +20,9 @@ public enum Setting {
     /** The number of seconds for which prune keeps the copies of removed or overwritten files. */
     KEEP_PAST(24 * 3600),
     /** The number of seconds that writers wait for space while no room is being made. With 0, they do not wait. */
-    SPACE_WAIT(60);
+    SPACE_WAIT(60),
+    /** The number of lasting copies that a file needs before it is released. */
+    MIN_COPIES(2);
 
     private final long unset;
 

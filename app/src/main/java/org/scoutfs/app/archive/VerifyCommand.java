@@ -8,7 +8,6 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.status.ProtectionCheck;
-import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.verify.ScheduledVerification;
 import org.scoutfs.archive.verify.Verifier;
@@ -212,7 +211,6 @@ public final class VerifyCommand extends FilesCommand {
         }
         boolean sound = true;
         boolean damaged = false;
-        long beganSeconds = context.nowSeconds();
         List<Verifier> verifiers = new ArrayList<>();
         for (ArchiveStore store : stores) {
             Verifier verifier = new Verifier(context, store, repair);
@@ -231,9 +229,6 @@ public final class VerifyCommand extends FilesCommand {
             // Any user can give a wrong sum, and that must not make the check of a whole volume fail.
             sound &= verifier.damaged() == 0 && (all || verifier.counts().wrongSums() == 0);
             damaged |= verifier.damaged() > 0;
-            if (all && verifier.damaged() == 0) {
-                StoreMarks.setVerified(context.volume(), stores.get(i).id(), beganSeconds);
-            }
         }
         if (damaged && !repair) {
             log.problem("to replace damaged copies from the volume or another store, repeat this with --repair");

@@ -20,7 +20,8 @@ import org.scoutfs.cli.output.Amounts;
  * @param history the history of the volume to which the positions of the rounds belong
  * @param maxAgeSeconds how long a copy may stay unverified before that is reported; 0 for no limit
  * @param firstSeconds the Unix time of the first run
- * @param activeSeconds the Unix time at which a run last made progress in reading, or ended normally
+ * @param activeSeconds the Unix time at which a run last made progress in reading, or ended normally; 0 if the
+ *     store was only verified by {@code verify --all}
  */
 public record VerifyState(
         String history,
@@ -33,6 +34,9 @@ public record VerifyState(
 
     /** How long verification may be idle before that is reported. Its timer normally runs it each day. */
     private static final long MAX_IDLE_SECONDS = TimeUnit.DAYS.toSeconds(7);
+
+    /** The limit for a store that is only verified by hand. It equals that of the packaged timer. */
+    private static final long DEFAULT_MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(365);
 
     /** The kinds of rounds whose progress is saved. */
     public enum Part {
@@ -92,12 +96,15 @@ public record VerifyState(
     }
 
     /**
-     * Returns a phrase that says why an administrator has to act; empty if verification keeps up, or no limit was set.
+     * Returns a phrase that says why an administrator has to act; empty if verification keeps up, or scheduled runs
+     * have no limit.
      */
     public String problem(long nowSeconds) {
         long age = nowSeconds - oldestSeconds();
         if (maxAgeSeconds == 0) {
-            return "";
+            return activeSeconds == 0 && round(Part.READ) != null && age > DEFAULT_MAX_AGE_SECONDS
+                    ? "the last 'scoutfs archive verify --all' began " + Amounts.longDuration(age) + " ago"
+                    : "";
         }
         if (nowSeconds - activeSeconds > MAX_IDLE_SECONDS) {
             return "it has not run for " + Amounts.longDuration(nowSeconds - activeSeconds);

@@ -106,8 +106,9 @@ public final class ScheduledVerification {
         this.beganSeconds = clock.wallTime().seconds();
         VerifyState saved = saved(store);
         long maxAge = options.maxAgeSeconds != null ? options.maxAgeSeconds : saved == null ? 0 : saved.maxAgeSeconds();
-        this.state = saved == null || saved.firstSeconds() == 0
+        this.state = saved == null || saved.firstSeconds() == 0 || saved.activeSeconds() == 0
                 ? new VerifyState(store.historyId(), maxAge, beganSeconds, beganSeconds, Map.of())
+                        .with(Part.READ, saved == null ? null : saved.round(Part.READ))
                 : new VerifyState(
                         store.historyId(),
                         maxAge,
@@ -134,6 +135,23 @@ public final class ScheduledVerification {
         long since = complete == null ? saved.firstSeconds() : complete.beganSeconds();
         return new VerifyState(saved.history(), saved.maxAgeSeconds(), since, saved.activeSeconds(), Map.of())
                 .with(Part.RUN, saved.round(Part.RUN));
+    }
+
+    /** Saves a pass over all copies that was made without a budget. It takes the place of the current round. */
+    static void saveCompleteRound(ArchiveStore store, VerifyRound round) throws IOException {
+        VerifyState old = Objects.requireNonNullElse(saved(store), new VerifyState("", 0, 0, 0, Map.of()));
+        VerifyPace pace = VerifyPace.NONE.withBudget(old.pace().budgetBytes(), old.pace().periodSeconds());
+        new VerifyState(
+                        store.historyId(),
+                        old.maxAgeSeconds(),
+                        old.firstSeconds(),
+                        old.activeSeconds(),
+                        old.rounds(),
+                        pace)
+                .with(Part.READ, round)
+                .with(Part.READING, null)
+                .with(Part.EARLIER, null)
+                .write(store.storage());
     }
 
     /**

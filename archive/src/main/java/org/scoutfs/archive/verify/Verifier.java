@@ -104,7 +104,10 @@ public final class Verifier {
     private PresentCopies.@Nullable Read readEarly;
 
     private boolean waiting;
-    private boolean verifiesEarlier;
+
+    /** The round that {@link #verifyAll} has begun, and that {@link #finish} completes; null if there is none. */
+    private @Nullable VerifyRound round;
+
     private long unarchived;
     private long excluded;
     private long repaired;
@@ -152,9 +155,10 @@ public final class Verifier {
 
     /**
      * Verifies the catalog, and all files of the volume in the order of their changes. {@link #finish} then verifies
-     * the copies that only earlier states need.
+     * the copies that only earlier states need, and saves the round for {@code status}.
      */
     public void verifyAll() throws FsException, IOException, InterruptedException {
+        round = new VerifyRound(clock.wallTime().seconds(), 0);
         verifyCatalog(true);
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
         for (List<Long> inos = index.nextInos(); !inos.isEmpty(); inos = index.nextInos()) {
@@ -163,7 +167,6 @@ public final class Verifier {
             }
         }
         verifyAdded();
-        verifiesEarlier = true;
     }
 
     EarlierVerifier earlier() {
@@ -209,14 +212,13 @@ public final class Verifier {
     }
 
     /**
-     * Runs a change of the damage notes. A failure of the store is only logged, so that a read-only store can be
-     * verified.
+     * Writes a result into the store. A failure of the store is only logged, so that a read-only store can be verified.
      */
     private void tryToWrite(Write write) throws FsException {
         try {
             write.run();
         } catch (IOException e) {
-            log.problem("cannot update the damage notes in " + store.location() + ": " + Reason.of(e));
+            log.problem("cannot save the result of the verification in " + store.location() + ": " + Reason.of(e));
         }
     }
 
@@ -473,11 +475,15 @@ public final class Verifier {
         verifyAfterPackSearch();
         waiting = false;
         writeTimes();
-        if (verifiesEarlier) {
-            verifiesEarlier = false;
+        VerifyRound all = round;
+        round = null;
+        if (all != null) {
             // This comes last, because after a repair only the earlier states refer to a file's old location.
             earlier.verifyAll();
             checkNotes(notes.toCheck(noted), true);
+            if (Ownership.isOwner(volume, store)) {
+                tryToWrite(() -> ScheduledVerification.saveCompleteRound(store, all.advance(all.next(), counts())));
+            }
         } else {
             checkNotes(notes.toCheck(Set.of()), false);
         }

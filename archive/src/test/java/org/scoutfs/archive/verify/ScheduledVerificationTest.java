@@ -413,4 +413,28 @@ class ScheduledVerificationTest {
             assertThat(f.storage.inspected).hasSizeLessThan(10);
         });
     }
+
+    @Test
+    void aVerificationByHandCountsAsARoundAndIsOverdueAfterAYear() throws Exception {
+        f.cluster.run(() -> {
+            archived(3, SMALL);
+            verifyAll(f.packed, false);
+            VerifyRound byHand = round(Part.READ);
+            assertThat(byHand.counts().copies()).isEqualTo(3);
+            assertThat(problem(byHand.beganSeconds() + 364 * DAY)).isEmpty();
+            assertThat(problem(byHand.beganSeconds() + 366 * DAY)).contains("verify --all' began");
+
+            // A timer that is enabled later keeps that round, and from then on it must not stop.
+            assertThat(run(new ScheduledVerification.Options(1, 0, 100_000 * DAY, false, false)))
+                    .isTrue();
+            assertThat(round(Part.READ)).isEqualTo(byHand);
+            verifyAll(f.packed, false);
+            assertThat(problem(clock.seconds() + DAY)).isEmpty();
+            assertThat(problem(clock.seconds() + 8 * DAY)).startsWith("it has not run for");
+        });
+    }
+
+    private String problem(long nowSeconds) throws IOException {
+        return Objects.requireNonNull(ScheduledVerification.saved(f.packed)).problem(nowSeconds);
+    }
 }

@@ -1,11 +1,11 @@
 package org.scoutfs.app.facts;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +13,7 @@ import org.scoutfs.archive.report.ByteRate;
 import org.scoutfs.archive.review.ContentSums;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.cli.output.Amounts;
@@ -53,23 +54,24 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
     private Stream<ArchiveBacklog> backlogs() {
         return stores.stream()
                 .map(store -> store.backlog().orNull())
-                .filter(backlog -> backlog != null && backlog.onlineBytes() != ArchiveBacklog.NOT_WANTED);
+                .filter(backlog -> backlog != null && backlog.diskOnly() != null);
     }
 
-    /** Returns the backlog of the store that lacks the least; null if none is known. */
-    private @Nullable ArchiveBacklog leastBacklog() {
-        return backlogs()
-                .min(Comparator.comparing(ArchiveBacklog::more).thenComparingLong(ArchiveBacklog::onlineBytes))
-                .orElse(null);
+    /** Whether more files may lack a copy than were counted, as when an active store has not answered. */
+    private boolean mayLackMore() {
+        VolumeArchive volume = stores.getFirst().volume().orNull();
+        return backlogs().anyMatch(ArchiveBacklog::more)
+                || volume != null && backlogs().count() < volume.settings().activeStores();
     }
 
     /** Returns the bytes on the data device that no store has; null if that is not known. */
     public @Nullable Long diskOnlyBytes() {
-        ArchiveBacklog least = leastBacklog();
         ContentSums sums = disk.sums();
-        return least == null
-                ? null
-                : Math.min(disk.usedBytes(), least.onlineBytes() + (sums == null ? 0 : sums.excludedBytes()));
+        return backlogs()
+                .map(backlog -> Objects.requireNonNull(backlog.diskOnly()))
+                .reduce(DiskOnly::union)
+                .map(waiting -> Math.min(disk.usedBytes(), waiting.bytes() + (sums == null ? 0 : sums.excludedBytes())))
+                .orElse(null);
     }
 
     /** Returns the bytes on the data device that a store has, too; null if that is not known. */
@@ -140,12 +142,13 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
     /** Says where the contents are. */
     public String contentsText() {
         Long diskOnly = diskOnlyBytes();
-        ArchiveBacklog least = leastBacklog();
         Long offline = offlineBytes();
-        String onDisk = diskOnly == null || least == null
+        boolean more = mayLackMore();
+        String about = backlogs().anyMatch(ArchiveBacklog::isEstimate) ? "about " : "";
+        String onDisk = diskOnly == null
                 ? Amounts.bytes(disk.usedBytes()) + " on disk"
-                : least.atLeast() + Amounts.bytes(diskOnly) + " on disk only, " + (least.more() ? "at most " : "")
-                        + Amounts.bytes(disk.usedBytes() - diskOnly) + " archived";
+                : (more ? "at least " : about) + Amounts.bytes(diskOnly) + " on disk only, "
+                        + (more ? "at most " : about) + Amounts.bytes(disk.usedBytes() - diskOnly) + " archived";
         return onDisk
                 + (offline == null ? "; what is offline is not counted" : ", " + Amounts.bytes(offline) + " offline");
     }

@@ -346,7 +346,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         ArchiveBacklog backlog = store.backlog().orNull();
         long behind = backlog == null || backlog.oldestSeconds() == 0 ? 0 : nowSeconds - backlog.oldestSeconds();
         if (backlog != null && behind > ARCHIVE_LATE_SECONDS) {
-            String files = backlog.atLeast() + Counted.of(backlog.files(), "changed file is", "changed files are");
+            String files = backlog.qualifier() + Counted.of(backlog.files(), "changed file is", "changed files are");
             found.add(Alert.ARCHIVE_BEHIND.problem(where, "", files, behind / 3600));
         }
         if (backlog != null && backlog.lacksReleased()) {

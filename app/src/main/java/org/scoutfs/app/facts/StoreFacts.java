@@ -183,7 +183,7 @@ public record StoreFacts(
         return backlog.flatMap(known -> {
             if (known.files() > 0) {
                 return new Fact.Known<>(
-                        known.atLeast() + Counted.of(known.files(), "file") + ", " + Amounts.bytes(known.bytes()));
+                        known.qualifier() + Counted.of(known.files(), "file") + ", " + Amounts.bytes(known.bytes()));
             }
             if (known.more()) {
                 return Fact.unavailable("the agent has yet to check many changed files");

@@ -15,6 +15,7 @@ import org.scoutfs.app.facts.TestFacts;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 
 class ArchiveSummaryTest {
@@ -26,7 +27,7 @@ class ArchiveSummaryTest {
         return new StoreFacts(
                 place,
                 new ArchiveProgress(7, ArchiveProgress.Agent.RUNNING, troubles),
-                new ArchiveBacklog(7, files, files << 20, files << 20, files == 0 ? 0 : NOW - 300, more),
+                new ArchiveBacklog(7, files, files << 20, DiskOnly.of(files << 20), files == 0 ? 0 : NOW - 300, more),
                 DISK);
     }
 

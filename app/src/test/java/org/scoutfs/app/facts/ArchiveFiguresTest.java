@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.review.ContentSums;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.Rates;
 
@@ -17,10 +18,14 @@ class ArchiveFiguresTest {
     private static final DiskState DISK =
             new DiskState(1, 100 * MIB, new ContentSums(500 * MIB, 5 * MIB), null, new TreeSet<>());
 
-    private static StoreFacts store(long bytes, long onlineBytes, boolean more, long rate) {
+    private static StoreFacts store(long bytes, long diskOnly, boolean more, long rate) {
+        return store(new ArchiveBacklog(1, 9, bytes, DiskOnly.of(diskOnly), 1, more), rate);
+    }
+
+    private static StoreFacts store(ArchiveBacklog backlog, long rate) {
         ArchiveProgress progress = new ArchiveProgress(
                 1, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, new Rates(rate, 3 * MIB), null);
-        return new StoreFacts("store", progress, new ArchiveBacklog(1, 9, bytes, onlineBytes, 1, more), DISK);
+        return new StoreFacts("store", progress, backlog, DISK);
     }
 
     private static ArchiveFigures of(StoreFacts... stores) {
@@ -29,8 +34,8 @@ class ArchiveFiguresTest {
 
     @Test
     void whatOneStoreHasIsArchivedAndTheSlowestStoreDecidesTheTime() {
-        StoreFacts retiring = store(0, ArchiveBacklog.NOT_WANTED, false, 0);
-        StoreFacts added = store(600 * MIB, 95 * MIB, false, MIB);
+        StoreFacts retiring = store(new ArchiveBacklog(1, 0, 0, null, 0, false), 0);
+        StoreFacts added = store(600 * MIB, 20 * MIB, false, MIB);
         ArchiveFigures figures = of(retiring, added, store(20 * MIB, 20 * MIB, false, 10 * MIB));
 
         assertThat(figures.contentsText()).isEqualTo("25 MiB on disk only, 75 MiB archived, 500 MiB offline");
@@ -45,6 +50,13 @@ class ArchiveFiguresTest {
 
         assertThat(figures.contentsText()).startsWith("at least 25 MiB on disk only, at most 75 MiB archived");
         assertThat(figures.flowText()).endsWith("takes at least 20 seconds");
+    }
+
+    @Test
+    void figuresFromASampleSaySo() {
+        ArchiveFigures figures = of(store(new ArchiveBacklog(1, 5000, 20 * MIB, 1), MIB));
+
+        assertThat(figures.contentsText()).startsWith("about 25 MiB on disk only, about 75 MiB archived");
     }
 
     @Test

@@ -8,12 +8,13 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
 
 class StoreFactsTest {
     private static String text(long files, boolean more) {
         return text(
                 new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
-                new ArchiveBacklog(1, files, 10 * files, 0, 100, more));
+                new ArchiveBacklog(1, files, 10 * files, DiskOnly.NONE, 100, more));
     }
 
     private static String text(ArchiveProgress progress, ArchiveBacklog backlog) {
@@ -50,7 +51,7 @@ class StoreFactsTest {
         StoreFacts filling = new StoreFacts(
                 "/mnt/new",
                 new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
-                new ArchiveBacklog(1, 1, 10, 0, 100, false, true),
+                new ArchiveBacklog(1, 1, 10, DiskOnly.NONE, 100, false, true),
                 null);
         assertThat(Problem.of(List.of(), List.of(filling), 160))
                 .extracting(Problem::alert)

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -86,14 +87,25 @@ public final class FileStatuses {
 
     /** Reads the facts of files, without their rules and names. Inodes that have no name are left out. */
     public List<FileFacts> facts(List<Long> inos, VolumeIndexes.Failed failed) throws FsException {
-        VolumeIndexes indexes = indexes();
+        return facts(volume, indexes(), stores.settings(), stores.all(), inos, failed);
+    }
+
+    /** Reads facts like {@link #facts(List, VolumeIndexes.Failed)}, for a caller that has only some stores open. */
+    public static List<FileFacts> facts(
+            Volume volume,
+            @Nullable VolumeIndexes indexes,
+            ArchiveSettings settings,
+            List<ArchiveStore> open,
+            List<Long> inos,
+            VolumeIndexes.Failed failed)
+            throws FsException {
         if (indexes != null) {
             return indexes.facts(inos, false, failed);
         }
         List<FileFacts> all = new ArrayList<>();
         for (long ino : inos) {
             try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
-                all.add(facts(ino, file));
+                all.add(facts(ino, file, settings, open));
             } catch (FsException e) {
                 if (!volume.isAlive()) {
                     throw e;
@@ -110,11 +122,12 @@ public final class FileStatuses {
      * Builds the facts of a file on a volume of format version 1, with one call for each attribute. Format version 2
      * returns them with a single call.
      */
-    private FileFacts facts(long ino, VolumeFile file) throws FsException {
+    private static FileFacts facts(long ino, VolumeFile file, ArchiveSettings settings, List<ArchiveStore> open)
+            throws FsException {
         VolumeFile.State state = file.state();
         Set<String> names = new TreeSet<>(Set.of(ArchiveStore.RECORD, FileFacts.GIVEN_SUM, OfflineVersion.NAME));
-        stores.all().forEach(store -> names.addAll(List.of(store.recordName(), ArchiveRecord.interimName(store))));
-        stores.settings().stores().forEach(store -> names.add(ArchiveRecord.name(store.id())));
+        open.forEach(store -> names.addAll(List.of(store.recordName(), ArchiveRecord.interimName(store))));
+        settings.stores().forEach(store -> names.add(ArchiveRecord.name(store.id())));
         Map<String, String> attributes = new HashMap<>();
         for (String name : state.regular() ? names : Set.<String>of()) {
             String value = file.record(name);

@@ -25,7 +25,9 @@ public record ContentSums(long offlineBytes, long excludedBytes) {
     private static final long TOTAL = IndexMark.Kind.ONLINE.major();
 
     private static final String OFFLINE = Marks.TOTAL + "offline." + TOTAL + ".0.0";
-    private static final String EXCLUDED = Marks.TOTAL + "excluded." + TOTAL + ".1.0";
+
+    /** The mark by which a file adds to the excluded contents. */
+    public static final String EXCLUDED = Marks.TOTAL + "excluded." + TOTAL + ".1.0";
 
     /** Reads the totals from the volume. Returns null until the review has counted all files. */
     public static @Nullable ContentSums read(Volume volume, VolumeIndexes indexes) throws FsException {

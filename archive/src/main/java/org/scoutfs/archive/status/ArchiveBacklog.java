@@ -1,5 +1,7 @@
 package org.scoutfs.archive.status;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
@@ -11,16 +13,21 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.review.ContentSums;
 import org.scoutfs.archive.review.PendingReview;
 import org.scoutfs.archive.rules.Exclusion;
+import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StorePosition;
@@ -30,6 +37,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.FsException;
@@ -44,8 +52,7 @@ import org.scoutfs.fs.Modes;
  *
  * @param files the number of files: at most {@link #MAX_FILES} changed ones, plus those that could not be archived
  * @param bytes their total size
- * @param onlineBytes the space that they take on the data device; {@link #NOT_WANTED} for a store that gets no more
- *     copies
+ * @param diskOnly the space of those that have no copy at all; null for a store that gets no more copies
  * @param oldestSeconds the Unix time of the oldest change, or 0 if there is no file. It is a ctime, because a copied
  *     file may have an older modification time
  * @param more whether there may be more files: counting stopped before the last changed one, or excluded files await a
@@ -54,26 +61,36 @@ import org.scoutfs.fs.Modes;
  *     fewer copies than their rule asks for, as while a new store is filled
  */
 public record ArchiveBacklog(
-        long fsid, long files, long bytes, long onlineBytes, long oldestSeconds, boolean more, boolean lacksReleased) {
-    public static final long NOT_WANTED = -1;
-
-    static final int MAX_SAMPLES = 200;
+        long fsid,
+        long files,
+        long bytes,
+        @Nullable DiskOnly diskOnly,
+        long oldestSeconds,
+        boolean more,
+        boolean lacksReleased) {
+    static final int MAX_SAMPLES = 1000;
     static final int MAX_FILES = 100_000;
     private static final int BATCH = 1000;
 
     /** Creates a backlog without released files. */
-    public ArchiveBacklog(long fsid, long files, long bytes, long onlineBytes, long oldestSeconds, boolean more) {
-        this(fsid, files, bytes, onlineBytes, oldestSeconds, more, false);
+    public ArchiveBacklog(
+            long fsid, long files, long bytes, @Nullable DiskOnly diskOnly, long oldestSeconds, boolean more) {
+        this(fsid, files, bytes, diskOnly, oldestSeconds, more, false);
     }
 
-    /** Creates a backlog whose files were all counted, and are all online. */
+    /** Creates a backlog whose files were all counted, and have no copy. */
     public ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds) {
-        this(fsid, files, bytes, bytes, oldestSeconds, false);
+        this(fsid, files, bytes, DiskOnly.of(bytes), oldestSeconds, false);
     }
 
-    /** Returns the words to print before {@link #files}: "at least " if the count is incomplete, else nothing. */
-    public String atLeast() {
-        return more ? "at least " : "";
+    /** Whether the figures are extrapolated from some of the files. */
+    public boolean isEstimate() {
+        return files > MAX_SAMPLES;
+    }
+
+    /** Returns the words to print before {@link #files}: "at least ", "about ", or nothing if the count is exact. */
+    public String qualifier() {
+        return more ? "at least " : isEstimate() ? "about " : "";
     }
 
     /**
@@ -84,7 +101,7 @@ public record ArchiveBacklog(
         KnownStore known = ArchiveSettings.read(volume).store(store.id());
         if (known != null && known.state().isEnded()) {
             // No file waits for a store that gets no more copies.
-            return new ArchiveBacklog(volume.fsid(), 0, 0, NOT_WANTED, 0, false);
+            return new ArchiveBacklog(volume.fsid(), 0, 0, null, 0, false);
         }
         long stable = volume.stableSeq();
         StorePosition position = History.position(volume, store);
@@ -96,7 +113,7 @@ public record ArchiveBacklog(
                 all.fsid,
                 all.files,
                 all.bytes,
-                all.onlineBytes,
+                all.diskOnly,
                 all.oldestSeconds,
                 all.more || unreviewed && all.files == 0,
                 lacksReleased(volume, store, List.copyOf(position.again())) || lacksReleased(volume, store, inos));
@@ -121,7 +138,7 @@ public record ArchiveBacklog(
                 listed.fsid,
                 listed.files + rest.files,
                 listed.bytes + rest.bytes,
-                listed.onlineBytes + rest.onlineBytes,
+                requireNonNull(listed.diskOnly).plus(requireNonNull(rest.diskOnly)),
                 listed.oldestSeconds,
                 rest.more);
     }
@@ -204,7 +221,7 @@ public record ArchiveBacklog(
                 volume.fsid(),
                 files,
                 again.bytes + changed.bytes,
-                again.onlineBytes + changed.onlineBytes,
+                again.diskOnly.plus(changed.diskOnly),
                 again.files == 0 || changed.files == 0
                         ? again.oldest + changed.oldest
                         : Math.min(again.oldest, changed.oldest),
@@ -254,7 +271,7 @@ public record ArchiveBacklog(
                 volume.fsid(),
                 found.size(),
                 found.values().stream().mapToLong(InodeItem::size).sum(),
-                found.values().stream().mapToLong(InodeItem::onlineBlocks).sum() * VolumeFile.BLOCK,
+                Part.of(volume, List.copyOf(found.keySet())).diskOnly,
                 found.values().stream()
                         .mapToLong(item -> item.ctime().seconds())
                         .min()
@@ -262,35 +279,54 @@ public record ArchiveBacklog(
                 found.size() >= MAX_FILES);
     }
 
-    private record Part(long files, long bytes, long onlineBytes, long oldest) {
+    private record Part(long files, long bytes, DiskOnly diskOnly, long oldest) {
         /** Estimates the totals for a list of files from a sample. */
         static Part of(Volume volume, List<Long> inos) throws FsException {
+            if (inos.isEmpty()) {
+                return new Part(0, 0, DiskOnly.NONE, 0);
+            }
             List<Long> sample = sample(inos);
+            ArchiveSettings settings = ArchiveSettings.read(volume);
+            Set<Long> unusable = settings.unusable();
             long files = 0;
             long bytes = 0;
-            long onlineBytes = 0;
+            Map<Set<IndexMark>, Long> diskOnly = new HashMap<>();
             long oldest = Long.MAX_VALUE;
-            for (long ino : sample) {
-                try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+            for (FileFacts facts : facts(volume, settings, sample)) {
+                FileStatus file = new FileStatus(facts, Rule.UNKNOWN, Set.of(), unusable);
+                if (file.hasContents()) {
                     VolumeFile.State state = file.state();
-                    if (state.regular() && state.size() > 0) {
-                        files++;
-                        bytes += state.size();
-                        onlineBytes += state.online() * VolumeFile.BLOCK;
-                        oldest = Math.min(oldest, state.ctime().seconds());
-                    }
-                } catch (FsException e) {
-                    if (!Volume.isGone(e)) {
-                        throw e;
+                    files++;
+                    bytes += state.size();
+                    oldest = Math.min(oldest, state.ctime().seconds());
+                    if (file.copies().isEmpty() && !isSummed(facts)) {
+                        diskOnly.merge(exclusions(facts), state.online() * VolumeFile.BLOCK, Long::sum);
                     }
                 }
             }
-            double share = sample.isEmpty() ? 0 : (double) inos.size() / sample.size();
+            double share = (double) inos.size() / sample.size();
+            diskOnly.replaceAll((_, sampled) -> Math.round(sampled * share));
             return new Part(
                     Math.round(files * share),
                     Math.round(bytes * share),
-                    Math.round(onlineBytes * share),
+                    new DiskOnly(diskOnly),
                     files == 0 ? 0 : oldest);
+        }
+
+        /** Whether the total of the files that a rule keeps out of all stores has this one. */
+        private static boolean isSummed(FileFacts file) {
+            return file.attribute(ContentSums.EXCLUDED) != null;
+        }
+
+        private static Set<IndexMark> exclusions(FileFacts file) {
+            return file.marks(IndexMark.Kind.EXCLUDED).stream()
+                    .filter(mark -> mark.equals(Exclusion.mark(mark.low(), false)))
+                    .collect(Collectors.toSet());
+        }
+
+        private static List<FileFacts> facts(Volume volume, ArchiveSettings settings, List<Long> inos)
+                throws FsException {
+            return FileStatuses.facts(volume, volume.indexes(), settings, List.of(), inos, VolumeIndexes.Failed.THROW);
         }
     }
 }

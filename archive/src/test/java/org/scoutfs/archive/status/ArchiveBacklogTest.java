@@ -49,7 +49,7 @@ class ArchiveBacklogTest {
         f.clock.pass(60);
         f.volume.create(bytes(3, 200));
 
-        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 2, 1200, 2 * 4096, since, false));
+        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 2, 1200, DiskOnly.of(2 * 4096), since, false));
     }
 
     @Test
@@ -64,7 +64,7 @@ class ArchiveBacklogTest {
         assertThat(f.archiver().pass(false)).isEqualTo(1);
         f.clock.pass(60);
 
-        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 1, 300, 4096, since, false));
+        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 1, 300, DiskOnly.of(4096), since, false));
         f.volume.unlink(ino);
         assertThat(backlog().files()).isZero();
     }

@@ -140,8 +140,29 @@ class FiguresInAgentTest {
             v.vfs.syncfs();
 
             assertThat(v.volume.changed(ChangeIndex.START, 10)).hasSize(1);
-            assertThat(ArchiveBacklog.of(v.volume, v.stores.getFirst()).onlineBytes())
-                    .isEqualTo(10 * BLOCK);
+            assertThat(ArchiveBacklog.of(v.volume, v.stores.getFirst()).diskOnly())
+                    .isEqualTo(DiskOnly.of(10 * BLOCK));
+        });
+    }
+
+    @Test
+    void aFileWithoutACopyCountsOnceWhateverStoresItWaitsFor() throws Exception {
+        run(() -> {
+            v.setRules("[[rule]];path = '/tape';stores = ['tape']");
+            v.create("/copied", BLOCK);
+            v.create("/tape/f", 2 * BLOCK);
+            v.vfs.syncfs();
+            v.agent(ReleasePolicy.NEVER, List.of(v.stores.getLast()), true, false).run();
+            v.create("/both", 4 * BLOCK);
+            v.vfs.syncfs();
+
+            assertThat(ArchiveBacklog.of(v.volume, v.stores.getLast()).diskOnly())
+                    .isEqualTo(DiskOnly.of(4 * BLOCK));
+            DiskOnly all = DiskOnly.NONE;
+            for (ArchiveStore store : v.stores) {
+                all = all.union(ArchiveBacklog.of(v.volume, store).diskOnly());
+            }
+            assertThat(all.bytes()).isEqualTo(6 * BLOCK);
         });
     }
 

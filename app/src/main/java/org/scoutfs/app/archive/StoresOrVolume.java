@@ -119,7 +119,10 @@ public final class StoresOrVolume {
         for (String place : places) {
             try {
                 opened.add(stores.storage(place, host));
-                catalogs.add(opened.getLast());
+                ArchiveStore store = ArchiveStore.openControl(
+                        opened.getLast(), host.random().nextLong());
+                settings.requireKeyOf(store);
+                catalogs.add(store);
             } catch (IOException e) {
                 catalogs.addFailed(place, e);
             }

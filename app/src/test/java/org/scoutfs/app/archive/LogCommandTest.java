@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
@@ -46,7 +47,7 @@ class LogCommandTest {
 
     @BeforeEach
     void makeStore() throws IOException {
-        DirectoryStorage.prepare(store);
+        TestStores.createPacked(store, 7, 77);
         catalog = new Catalog(new DirectoryStorage(store, 1), new AdjustableClock());
     }
 

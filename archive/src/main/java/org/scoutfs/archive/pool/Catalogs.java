@@ -95,18 +95,15 @@ public final class Catalogs {
     public static Catalogs of(StoreSet stores, Predicate<ArchiveStore> chosen, Consumer<String> remarks) {
         Catalogs all = new Catalogs(stores.host(), remarks);
         all.places = stores.missing().size();
-        stores.all().stream().filter(chosen).forEach(store -> all.add(store.storage()));
+        stores.all().stream().filter(chosen).forEach(all::add);
         return all;
     }
 
-    /**
-     * Adds the catalog of a store, and those that it has inherited. This needs neither the store's header nor its
-     * contents.
-     */
-    public void add(ObjectStorage store) {
-        addOne(store, false);
+    /** Adds the catalog of a store, and those that it has inherited. This does not need the store's contents. */
+    public void add(ArchiveStore store) {
+        addOne(store.storage(), false);
         try {
-            Inheritance.folders(store).forEach(folder -> addOne(folder, true));
+            Inheritance.folders(store.storage()).forEach(folder -> addOne(folder, true));
         } catch (IOException e) {
             failed(store.location(), e);
         }

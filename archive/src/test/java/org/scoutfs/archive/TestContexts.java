@@ -10,6 +10,8 @@ import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.RecallLane;
@@ -17,18 +19,29 @@ import org.scoutfs.archive.stage.RecallQueue;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostRandom;
 
 /** Makes what the parts of the archive need from what a test has. */
 public final class TestContexts {
+    /** Settings without stores that let files be released onto one copy. */
+    public static final ArchiveSettings ONE_COPY = ArchiveSettings.NONE.with(Setting.MIN_COPIES, 1L);
+
     private static final Host SYSTEM = Host.system();
 
     private TestContexts() {}
 
     public static ArchiveContext of(Volume volume, List<ArchiveStore> stores, Host host, AgentLog log) {
-        return new ArchiveContext(volume, StoreSet.of(stores, host), log);
+        StoreSet set = StoreSet.of(stores, host);
+        set.apply(ONE_COPY);
+        return new ArchiveContext(volume, set, log);
+    }
+
+    /** Lets a volume release onto one copy, as it must if its stores share the temporary file system. */
+    public static void acceptOneCopy(Volume volume, HostClock clock) throws FsException {
+        ArchiveSettings.change(volume, clock, settings -> settings.with(Setting.MIN_COPIES, 1L));
     }
 
     /** As the other, with real threads. */
@@ -67,9 +80,28 @@ public final class TestContexts {
                         .orElseThrow(() -> new IOException(place + " is not mounted")));
     }
 
-    /** Returns an agent without drives. */
+    /** Returns an agent without drives, which releases onto one copy. */
     public static Agent agent(
             List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Agent.Opener opener) {
-        return new Agent(named(stores), options, host, log, opener, (_, _, _) -> Devices.NONE);
+        return new Agent(named(stores), options, host, log, withOneCopy(opener, host), (_, _, _) -> Devices.NONE);
+    }
+
+    /** Returns an opener that lets the volume release onto one copy, unless a test has set another number. */
+    public static Agent.Opener withOneCopy(Agent.Opener opener, Host host) {
+        return new Agent.Opener() {
+            @Override
+            public Volume open(String path) throws FsException {
+                Volume volume = opener.open(path);
+                if (!ArchiveSettings.read(volume).values().containsKey(Setting.MIN_COPIES)) {
+                    acceptOneCopy(volume, host.clock());
+                }
+                return volume;
+            }
+
+            @Override
+            public void check(Volume volume, List<ArchiveStore> targets) throws FsException {
+                opener.check(volume, targets);
+            }
+        };
     }
 }

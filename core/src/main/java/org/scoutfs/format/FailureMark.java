@@ -16,7 +16,9 @@ public enum FailureMark {
     PIN_TOO_LARGE("its pin has ended: the file has grown beyond the limit for pins"),
     IN_USE("not released: it is being executed"),
     WRONG_SUM("not released: it does not have the SHA-256 that was given for it"),
-    RELEASE_REFUSED("not released: its copy could not be confirmed; ask the administrator");
+    RELEASE_REFUSED("not released: its copy could not be confirmed; ask the administrator"),
+    TOO_FEW_COPIES("not released: it has too few lasting copies; the administrator can add a store, or run 'scoutfs"
+            + " archive settings --min-copies 1'");
 
     public static final String NAME = Marks.PLAIN + "failed";
 

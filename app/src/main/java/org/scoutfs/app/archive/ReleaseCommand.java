@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.scoutfs.app.usercommands.RequestOptions;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.release.CopiesUpgrade;
 import org.scoutfs.archive.release.NamedReleases;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.error.FsException;
@@ -25,8 +26,9 @@ import picocli.CommandLine.Option;
             "Without --store, any user can ask the agent to release files that they own or may write,"
                     + " once these are archived. If FILE is -, paths are read from standard input.",
             "A file is released only if each store of its rule has an intact copy of its current"
-                    + " contents. Warm copies are read back to check that, and cold ones are compared by"
-                    + " checksum. The exit code is 1 if a file was not released."
+                    + " contents, and these are enough for the setting min-copies. Warm copies are read"
+                    + " back to check that, and cold ones are compared by checksum."
+                    + " The exit code is 1 if a file was not released."
         },
         footer = {
             "",
@@ -73,6 +75,7 @@ public final class ReleaseCommand extends FilesCommand {
 
     @Override
     boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException {
+        CopiesUpgrade.run(context, dryRun);
         NamedReleases releases = new NamedReleases(new Releaser(context, _ -> false, dryRun), context.log());
         forEachFile((file, ino) -> releases.add(NameText.of(file), ino, isNamed(file)));
         return releases.finish();

@@ -21,6 +21,7 @@ import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.release.NamedReleases;
@@ -85,6 +86,7 @@ final class ArchiveTour {
                 return;
             }
             try (ArchiveStore store = makeStore(volume)) {
+                ArchiveSettings.change(volume, demo.clock, settings -> settings.with(Setting.MIN_COPIES, 1L));
                 pour(volume, store);
                 growData();
                 byte[] contents = new byte[FILE_BYTES];
@@ -176,8 +178,9 @@ final class ArchiveTour {
     }
 
     private void release(Volume volume, ArchiveStore store, long ino) throws IOException, FsException {
-        Releaser releaser =
-                new Releaser(new ArchiveContext(volume, StoreSet.of(List.of(store), host), log), _ -> false, false);
+        StoreSet stores = StoreSet.of(List.of(store), host);
+        stores.apply(ArchiveSettings.read(volume));
+        Releaser releaser = new Releaser(new ArchiveContext(volume, stores, log), _ -> false, false);
         NamedReleases releases = new NamedReleases(releaser, log);
         releases.add(name, ino, /* alone= */ true);
         if (!releases.finish()) {

@@ -69,6 +69,7 @@ final class TapeDemo extends Demo {
         step("A simulated library in a folder gets a store.");
         run("tape", "simulate", NameText.of(library), "--size", "12M");
         run("archive", "store", "add", "-p", volume, "tape", NameText.of(warm), "--tape");
+        run("archive", "settings", "-p", volume, "--min-copies", "1");
         run("tape", "label", "-p", volume, "--blank", "4");
 
         step("Three files of 8 MiB are archived and released.");

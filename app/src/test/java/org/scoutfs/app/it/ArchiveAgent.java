@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.CommandJvm;
+import org.scoutfs.app.InProcess;
 
 /** {@code scoutfs archive} of a mount into a directory beside it. Closing it kills the agent that runs. */
 final class ArchiveAgent implements AutoCloseable {
@@ -25,10 +26,18 @@ final class ArchiveAgent implements AutoCloseable {
     private List<String> launcher = List.of();
     private @Nullable Process running;
 
-    /** Makes the store. */
+    /** Makes the store, and lets the volume release onto it alone. */
     ArchiveAgent(Path mountPoint, Path directory) throws IOException, InterruptedException {
         this(mountPoint, directory.resolve("store").toString(), directory.resolve("agent.log"), Map.of());
         Programs.scoutfs(words("init").toArray(String[]::new));
+        acceptOneCopy(mountPoint);
+    }
+
+    /** Lets a volume release onto one copy, as it must if its stores share the temporary file system. */
+    static void acceptOneCopy(Object mountPoint) {
+        InProcess.Result result =
+                InProcess.run("archive", "settings", "-p", mountPoint.toString(), "--min-copies", "1");
+        assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
     /**

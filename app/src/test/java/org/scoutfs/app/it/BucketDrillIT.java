@@ -59,6 +59,7 @@ class BucketDrillIT {
             Path mount = volume.mountPoint();
             try (ArchiveAgent agent = agent(mount)) {
                 agent.succeed(SECONDS, "init");
+                ArchiveAgent.acceptOneCopy(mount);
                 tree("make", mount);
                 // both take several parts
                 Programs.shell(SECONDS, "cd '%s' && seq 5000000 > large && seq 4000000 > gone".formatted(mount));

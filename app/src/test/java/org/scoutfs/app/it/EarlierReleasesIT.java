@@ -117,6 +117,7 @@ class EarlierReleasesIT {
                 }
                 ArchiveAgent agent = ArchiveAgent.ofStore(top, dir);
                 agent.succeed(120, "init", "--packed");
+                ArchiveAgent.acceptOneCopy(top);
                 Path rules = Files.writeString(dir.resolve("rules"), "[[rule]]\npath = '/tmp'\narchive = false\n");
                 agent.succeed(120, "rules", "--set", rules.toString());
                 assertThat(agent.succeed(120, "run", "--once", "--release-after", "0"))
@@ -190,6 +191,7 @@ class EarlierReleasesIT {
             mountEarlier("", there);
             try {
                 leaving.getLast().succeed(120, "init");
+                ArchiveAgent.acceptOneCopy(cluster.mountPoint(0));
                 startAgents(List.of(leaving.getLast()));
                 await().atMost(120, TimeUnit.SECONDS)
                         .until(() -> leaving.getLast().log().contains(ARCHIVES));

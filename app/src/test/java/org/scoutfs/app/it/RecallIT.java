@@ -37,6 +37,7 @@ class RecallIT {
                 files.add(Files.writeString(mount.resolve("f" + i), "contents " + i));
             }
             Programs.scoutfs("archive", "init", "--packed", "-p", mount.toString(), "--store", dir + "/store");
+            ArchiveAgent.acceptOneCopy(mount);
             try (ArchiveAgent agent = ArchiveAgent.ofStore(mount, dir)) {
                 agent.succeed(120, "run", "--once");
                 agent.succeed(120, "release", mount.toString());

@@ -59,6 +59,7 @@ class ReleaseGuardIT {
             Files.delete(foreign);
 
             archive("store", "add", "cold", dir.resolve("cold").toString(), "-p", place);
+            ArchiveAgent.acceptOneCopy(place);
             Path archived = Files.writeString(folder.resolve("archived"), "first");
             Path changed = Files.writeString(folder.resolve("changed"), "first");
             Path orphaned = Files.writeString(folder.resolve("orphaned"), "first");

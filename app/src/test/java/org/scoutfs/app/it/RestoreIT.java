@@ -104,6 +104,7 @@ class RestoreIT {
             List<String> target = List.of("-p", mount.toString(), "--store", store);
             Files.writeString(mount.resolve("file"), "precious");
             succeed("init", target);
+            ArchiveAgent.acceptOneCopy(mount);
             succeed("run", target, "--once");
             succeed("release", target, mount + "/file");
 
@@ -219,6 +220,7 @@ class RestoreIT {
             List<String> words = new ArrayList<>(List.of("archive", "init", "-p", mount.toString(), "--store", store));
             words.addAll(List.of(init));
             scoutfs(words.toArray(String[]::new));
+            ArchiveAgent.acceptOneCopy(mount);
             try (ArchiveAgent agent = agent(mount, store)) {
                 tree("make", mount);
                 agent.succeed(SECONDS, "run", "--once");

@@ -144,6 +144,7 @@ class ScrubIT {
         String store = dir.resolve("store").toString();
         assertThat(InProcess.run("archive", "init", "-p", mnt, "--store", store).exitCode())
                 .isZero();
+        ArchiveAgent.acceptOneCopy(mnt);
         assertThat(InProcess.run("archive", "run", "-p", mnt, "--store", store, "--once")
                         .exitCode())
                 .isZero();

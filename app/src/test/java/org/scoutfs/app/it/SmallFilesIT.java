@@ -35,6 +35,7 @@ class SmallFilesIT {
                 Files.writeString(volume.mountPoint().resolve("f" + i), "contents of " + i);
             }
             succeeds(volume, "init", "--packed");
+            ArchiveAgent.acceptOneCopy(volume.mountPoint());
             long before = opens(volume);
             String said = succeeds(volume, "run", "--once", "--catalog-interval", "0");
             assertThat(said).contains("archived " + FILES + " files");

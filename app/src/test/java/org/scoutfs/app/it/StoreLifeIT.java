@@ -57,6 +57,7 @@ class StoreLifeIT {
         volume = TestVolume.create(dir, PORT);
         volume.mount("");
         root = volume.mountPoint();
+        ArchiveAgent.acceptOneCopy(root);
         agent = ArchiveAgent.withoutStore(root, dir.resolve("agent.log"));
     }
 

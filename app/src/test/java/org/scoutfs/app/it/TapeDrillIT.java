@@ -82,6 +82,7 @@ class TapeDrillIT {
 
     private void makeStore(Path mount, String store, List<String> barcodes) throws Exception {
         scoutfs("archive", "init", "-p", mount.toString(), "--store", store, "--tape");
+        ArchiveAgent.acceptOneCopy(mount);
         // so that a small file has pieces
         ObjectStorage storage = new DirectoryStorage(Path.of(store), 1);
         TapeSettings made = TapeSettings.read(storage);

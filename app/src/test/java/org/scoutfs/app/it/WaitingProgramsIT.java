@@ -83,6 +83,7 @@ class WaitingProgramsIT {
 
     private ArchiveAgent releaseAll(Path mount) throws Exception {
         Programs.scoutfs("archive", "init", "--packed", "-p", mount.toString(), "--store", dir + "/store");
+        ArchiveAgent.acceptOneCopy(mount);
         ArchiveAgent agent = ArchiveAgent.ofStore(mount, dir);
         agent.succeed(300, "run", "--once");
         agent.succeed(300, "release", mount.toString());

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.release.CopiesUpgrade;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -252,6 +253,11 @@ public final class Agent {
         Pressure pressure =
                 new Pressure(host.clock(), () -> options.policy(set.settings()).highPercent());
         ArchiveContext context = new ArchiveContext(volume, set, log, threads::isEnding, pressure);
+        try {
+            CopiesUpgrade.run(context, options.dryRun());
+        } catch (FsException e) {
+            log.problem("cannot bring the setting min-copies up to date: " + Failures.reason(e));
+        }
         try (AgentSession session = new AgentSession(context, devices, options, threads)) {
             begun = true;
             reported = "";

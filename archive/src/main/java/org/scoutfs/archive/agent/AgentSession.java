@@ -274,7 +274,14 @@ final class AgentSession implements AutoCloseable {
             SpaceMarks marks = new SpaceMarks(volume, clock);
             boolean mayRelease = !tasks.isEmpty() && !secondSite;
             OfferKeeper offers = new OfferKeeper(
-                    context, marks, tasks, () -> releases.isBusy(), mayRelease, this::isReleasingAgent, options);
+                    context,
+                    marks,
+                    tasks,
+                    () -> releases.isBusy(),
+                    releaser::shortage,
+                    mayRelease,
+                    this::isReleasingAgent,
+                    options);
             new SpaceWork(context, marks, offers, options, threads).start();
         }
     }

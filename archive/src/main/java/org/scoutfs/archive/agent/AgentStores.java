@@ -97,7 +97,12 @@ public final class AgentStores {
         boolean known = given.remove(0L) == null;
         boolean omits = !applied && known && !given.isEmpty() && !options.stageOnly();
         long now = host.clock().wallTime().seconds();
-        ArchiveSettings.Change learn = present -> learn(present, given, omits, now);
+        boolean earlier = before.equals(ArchiveSettings.NONE) && wereUsed(opener.opened());
+        ArchiveSettings.Change learn = present -> learn(
+                earlier && present.equals(before) ? present.with(ArchiveSettings.MinCopies.EARLIER) : present,
+                given,
+                omits,
+                now);
         ArchiveSettings settings;
         try {
             settings = options.dryRun() ? learn.apply(before) : ArchiveSettings.change(volume, host.clock(), learn);
@@ -115,6 +120,16 @@ public final class AgentStores {
         applied |= known;
         namedIds = Set.copyOf(given.keySet());
         return opener.openKnown(settings).toSet(settings);
+    }
+
+    /** Whether an agent has archived into a store. If the volume has no settings, it was one that kept none. */
+    private static boolean wereUsed(List<ArchiveStore> stores) throws IOException {
+        for (ArchiveStore store : stores) {
+            if (store.position().seq() != 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private StoreOpener.Places checked(Devices.Factory devices) {

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.release.ReleasePolicy;
@@ -55,6 +56,7 @@ final class OfferKeeper {
     private final SpaceMarks marks;
     private final List<StoreTasks> tasks;
     private final BooleanSupplier releasesBusy;
+    private final Supplier<String> shortage;
     private final boolean mayLead;
     private final BooleanSupplier leads;
     private final AgentOptions options;
@@ -104,6 +106,7 @@ final class OfferKeeper {
      * Creates the keeper.
      *
      * @param releasesBusy whether files are being reviewed or checked for a release
+     * @param shortage why files stay online for lack of copies; empty if none do
      * @param mayLead whether this agent can become the one that releases
      * @param leads whether this agent is the one that releases
      */
@@ -112,6 +115,7 @@ final class OfferKeeper {
             SpaceMarks marks,
             List<StoreTasks> tasks,
             BooleanSupplier releasesBusy,
+            Supplier<String> shortage,
             boolean mayLead,
             BooleanSupplier leads,
             AgentOptions options) {
@@ -121,6 +125,7 @@ final class OfferKeeper {
         this.marks = marks;
         this.tasks = tasks;
         this.releasesBusy = releasesBusy;
+        this.shortage = shortage;
         this.leads = leads;
         this.options = options;
         this.mayLead = mayLead;
@@ -287,6 +292,10 @@ final class OfferKeeper {
         ReleasePolicy policy = policy();
         if (policy.excess(context.volume().space(), pressure) == 0) {
             return "";
+        }
+        String lack = shortage.get();
+        if (!lack.isEmpty()) {
+            return lack;
         }
         long bytes = 0;
         long largest = 0;

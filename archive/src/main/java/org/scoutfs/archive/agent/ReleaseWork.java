@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.release.AgedFiles;
+import org.scoutfs.archive.release.HeldUp;
 import org.scoutfs.archive.release.OnlineFiles;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.ReleaseRequests;
@@ -47,6 +49,7 @@ final class ReleaseWork {
     private static final int PAUSE_FACTOR = 10;
 
     private final Volume volume;
+    private final StoreSet stores;
     private final Releaser releaser;
     private final AgentOptions options;
     private final ArchiveSettings settings;
@@ -76,10 +79,14 @@ final class ReleaseWork {
     private long nextRequestsNanos;
     private long nextReportsNanos;
 
+    /** What this agent has last written into the mark {@link HeldUp}. */
+    private String published = "";
+
     private record Indexed(RuleBook book, ReviewWork review, OnlineFiles online, ReleaseRequests requests) {}
 
     ReleaseWork(ArchiveContext context, Releaser releaser, AgentOptions options) throws FsException {
         this.volume = context.volume();
+        this.stores = context.stores();
         this.releaser = releaser;
         this.options = options;
         this.settings = context.stores().settings();
@@ -195,9 +202,18 @@ final class ReleaseWork {
         } finally {
             commit(before);
         }
+        publishShortage();
         if (isDue(nextReportsNanos)) {
             nextReportsNanos = clock.nanoTime() + SCAN_NANOS;
             releaser.removeObsoleteReports();
+        }
+    }
+
+    private void publishShortage() throws FsException {
+        String shortage = releaser.shortage();
+        if (!options.dryRun() && (!shortage.equals(published) || isDue(nextReportsNanos))) {
+            HeldUp.write(volume, stores.settings(), shortage);
+            published = shortage;
         }
     }
 

@@ -29,7 +29,8 @@ public final class RecallMark {
         return file.attribute(NAME) == null ? List.of() : List.of(AttributeChange.remove(file.ino(), NAME));
     }
 
-    static boolean names(FileFacts file, ArchiveRecord copy) {
+    /** Whether a file was staged from this copy. */
+    public static boolean names(FileFacts file, ArchiveRecord copy) {
         return value(copy.version(), copy.store()).equals(file.attribute(NAME));
     }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,7 +45,12 @@ import org.scoutfs.host.HostClock;
  *     a store is added, or an administrator accepts fewer
  */
 public record ArchiveSettings(
-        List<KnownStore> stores, Map<Setting, Long> values, long changedSeconds, int wantedStores, Unknown unknown) {
+        List<KnownStore> stores,
+        Map<Setting, Long> values,
+        long changedSeconds,
+        int wantedStores,
+        MinCopies minCopies,
+        Unknown unknown) {
     /** The settings of a volume that never had any. */
     public static final ArchiveSettings NONE = new ArchiveSettings(List.of(), Map.of(), 0);
 
@@ -63,6 +69,7 @@ public record ArchiveSettings(
     private static final String CHANGED = "changed";
     private static final String STORE = "store";
     private static final String WANTED = "wanted-stores";
+    private static final String MIN_COPIES_STATE = "min-copies-state";
 
     /** A store that was added at most this long before another begins to retire is taken for its replacement. */
     private static final long REPLACEMENT_SECONDS = TimeUnit.DAYS.toSeconds(30);
@@ -74,6 +81,16 @@ public record ArchiveSettings(
      * @param words the further words in the lines of stores, by store id
      */
     public record Unknown(Map<String, String> lines, Map<Long, String> words) {}
+
+    /** Where the value of {@link Setting#MIN_COPIES} comes from. */
+    public enum MinCopies {
+        /** A release without that setting has written the settings, and nothing has examined the volume since. */
+        EARLIER,
+        /** The volume had released files onto one copy, so the upgrade has set the value 1. */
+        UNDECIDED,
+        /** The value is the default, or an administrator has set it. */
+        DECIDED
+    }
 
     /** Computes new settings from the present ones. It may be called more than once. */
     @FunctionalInterface
@@ -88,7 +105,7 @@ public record ArchiveSettings(
     }
 
     public ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values, long changedSeconds) {
-        this(stores, values, changedSeconds, 0, new Unknown(Map.of(), Map.of()));
+        this(stores, values, changedSeconds, 0, MinCopies.DECIDED, new Unknown(Map.of(), Map.of()));
     }
 
     private static int count(List<KnownStore> stores, Predicate<KnownStore> which) {
@@ -106,7 +123,16 @@ public record ArchiveSettings(
 
     /** Returns these settings with the present number of active stores accepted as enough. */
     public ArchiveSettings withFewerAccepted() {
-        return new ArchiveSettings(stores, values, changedSeconds, 0, unknown);
+        return new ArchiveSettings(stores, values, changedSeconds, 0, minCopies, unknown);
+    }
+
+    /** Whether files are released onto one copy only because the volume did so before its upgrade. */
+    public boolean wantsMinCopiesDecision() {
+        return minCopies == MinCopies.UNDECIDED;
+    }
+
+    public ArchiveSettings with(MinCopies state) {
+        return new ArchiveSettings(stores, values, changedSeconds, wantedStores, state, unknown);
     }
 
     public long value(Setting setting) {
@@ -207,7 +233,7 @@ public record ArchiveSettings(
         if (store(store.id()) == null) {
             all.add(store);
         }
-        return new ArchiveSettings(all, values, changedSeconds, wantedStores, unknown);
+        return new ArchiveSettings(all, values, changedSeconds, wantedStores, minCopies, unknown);
     }
 
     /**
@@ -223,7 +249,8 @@ public record ArchiveSettings(
                 other -> other.state() == KnownStore.State.ACTIVE
                         && other.sinceSeconds() >= Math.max(recent, usedSeconds));
         int ended = count(stores, other -> other.state() != KnownStore.State.ACTIVE && other.sinceSeconds() >= recent);
-        return new ArchiveSettings(stores, values, changedSeconds, wantedStores - (added >= ended ? 1 : 0), unknown);
+        return new ArchiveSettings(
+                stores, values, changedSeconds, wantedStores - (added >= ended ? 1 : 0), minCopies, unknown);
     }
 
     /**
@@ -234,7 +261,8 @@ public record ArchiveSettings(
     public ArchiveSettings with(Setting setting, @Nullable Long value) {
         Map<Setting, Long> all = new HashMap<>(values);
         all.compute(setting, (_, _) -> value);
-        return new ArchiveSettings(stores, all, changedSeconds, wantedStores, unknown);
+        MinCopies state = setting == Setting.MIN_COPIES ? MinCopies.DECIDED : minCopies;
+        return new ArchiveSettings(stores, all, changedSeconds, wantedStores, state, unknown);
     }
 
     /**
@@ -326,7 +354,8 @@ public record ArchiveSettings(
                 long seconds = Math.max(
                         Math.max(present.changedSeconds, next.changedSeconds) + 1,
                         clock.wallTime().seconds());
-                byte[] text = new ArchiveSettings(next.stores, next.values, seconds, next.wantedStores, next.unknown)
+                byte[] text = new ArchiveSettings(
+                                next.stores, next.values, seconds, next.wantedStores, next.minCopies, next.unknown)
                         .encode();
                 if (next.stores.size() > MAX_STORES || text.length > MAX_BYTES) {
                     throw new FsException(
@@ -412,6 +441,9 @@ public record ArchiveSettings(
         if (hasFewerStores()) {
             fields.with(WANTED, wantedStores);
         }
+        if (minCopies != MinCopies.EARLIER) {
+            fields.with(MIN_COPIES_STATE, minCopies.name().toLowerCase(Locale.ROOT));
+        }
         new TreeMap<>(unknown.lines).forEach(fields::with);
         return fields.encode();
     }
@@ -419,7 +451,7 @@ public record ArchiveSettings(
     private static ArchiveSettings decode(byte[] text) {
         Fields fields = Fields.decode(text);
         Map<String, String> unknownLines = fields.all();
-        unknownLines.keySet().removeAll(Set.of(UNUSABLE, CHANGED, WANTED));
+        unknownLines.keySet().removeAll(Set.of(UNUSABLE, CHANGED, WANTED, MIN_COPIES_STATE));
         Map<Setting, Long> values = new HashMap<>();
         for (Setting setting : Setting.values()) {
             if (unknownLines.remove(setting.word()) != null) {
@@ -439,6 +471,9 @@ public record ArchiveSettings(
                 values,
                 fields.number(CHANGED),
                 fields.has(WANTED) ? Integer.parseInt(fields.text(WANTED)) : 0,
+                fields.has(MIN_COPIES_STATE)
+                        ? MinCopies.valueOf(fields.text(MIN_COPIES_STATE).toUpperCase(Locale.ROOT))
+                        : values.containsKey(Setting.MIN_COPIES) ? MinCopies.DECIDED : MinCopies.EARLIER,
                 new Unknown(Map.copyOf(unknownLines), Map.copyOf(unknownWords)));
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.BorrowedContents;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.store.SharedSums;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
@@ -56,6 +58,7 @@ public final class StoreSet implements AutoCloseable {
     private final Host host;
     private final Map<Long, StoreHealth> health = new HashMap<>();
     private final Map<Long, Inheritance> inherited = new LinkedHashMap<>();
+    private final Map<Long, FailureDomain> closedDomains = new ConcurrentHashMap<>();
     private final SharedSums sums;
 
     /**
@@ -155,6 +158,7 @@ public final class StoreSet implements AutoCloseable {
                 latest.values(),
                 latest.changedSeconds(),
                 latest.wantedStores(),
+                latest.minCopies(),
                 latest.unknown());
         for (ArchiveStore store : stores) {
             Traffic traffic = latest.traffic(store.id());
@@ -189,6 +193,15 @@ public final class StoreSet implements AutoCloseable {
                         : id == 0
                                 ? "a store that cannot be opened"
                                 : "the store " + HexFormat.of().toHexDigits(id);
+    }
+
+    /** Returns what the copies in a store are lost with. Of a store that is not open, only the place is known. */
+    public FailureDomain domain(long id) {
+        ArchiveStore open = store(id);
+        KnownStore known = settings.store(id);
+        return open != null
+                ? open.domain()
+                : closedDomains.computeIfAbsent(id, _ -> FailureDomain.ofPlace(known == null ? "" : known.place()));
     }
 
     public List<Missing> missing() {

@@ -34,19 +34,31 @@ final class Holds {
     /** How long the proof of a store counts, so that its requests are shared by many files. */
     private static final long PROOF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** How long a shortage of copies is reported. Files that stay due are tried again each minute. */
+    private static final long SHORTAGE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private final ArchiveContext context;
     private final StoreSet stores;
     private final LongPredicate isStaging;
+    private final LastingCopies lasting;
 
     /** The stores that were logged as down, and have not answered since. */
     private final Set<Long> reportedDown = new HashSet<>();
 
+    private final Set<String> reportedShortages = new HashSet<>();
+
     /** The latest result of {@link #whyUnproved} for each store. */
     private final Map<ArchiveStore, Proof> proofs = new HashMap<>();
 
+    private volatile @Nullable LastShortage lastShortage;
+
     private record Proof(long nanos, @Nullable IOException failure) {}
 
-    Holds(ArchiveContext context, LongPredicate isStaging) {
+    /** @param settingsSeconds tells under which settings the shortage was found */
+    private record LastShortage(String text, long nanos, long settingsSeconds) {}
+
+    Holds(ArchiveContext context, LongPredicate isStaging) throws FsException {
+        this.lasting = new LastingCopies(context.stores(), context.stores().wanted(context.volume()));
         this.context = context;
         this.stores = context.stores();
         this.isStaging = isStaging;
@@ -108,7 +120,27 @@ final class Holds {
                 return storeDown(id, unproved);
             }
         }
-        return null;
+        LastingCopies.Shortage shortage = lasting.shortage(file);
+        return shortage == null ? null : tooFew(shortage);
+    }
+
+    private Result tooFew(LastingCopies.Shortage shortage) {
+        if (reportedShortages.add(shortage.text())) {
+            context.log().problem("files are not released: " + shortage.text());
+        }
+        lastShortage = new LastShortage(
+                shortage.text(), context.clock().nanoTime(), stores.settings().changedSeconds());
+        return new Result(shortage.unread() ? Outcome.NOT_READ_BACK : Outcome.TOO_FEW_COPIES, 0, IN_USE_SECONDS);
+    }
+
+    /** Returns why a file was lately held for lack of copies; empty if none was. Thread-safe. */
+    String shortage() {
+        LastShortage last = lastShortage;
+        return last != null
+                        && context.clock().nanoTime() - last.nanos < SHORTAGE_NANOS
+                        && last.settingsSeconds == stores.settings().changedSeconds()
+                ? last.text
+                : "";
     }
 
     /**

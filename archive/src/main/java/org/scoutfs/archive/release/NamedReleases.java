@@ -84,6 +84,8 @@ public final class NamedReleases {
             case REFUSED -> ""; // the releaser has logged the reason
             case NOT_ARCHIVED -> "its present version is not archived" + lackingStoresText(ino);
             case STORE_DOWN -> "one of its stores does not answer, or cannot be relied on";
+            case TOO_FEW_COPIES -> "it has too few lasting copies";
+            case NOT_READ_BACK -> "its copy on tape was not read back yet";
             case KEPT -> "it is being staged";
             case EXECUTED -> "it is being executed";
             case CHANGED -> "it is being changed";

@@ -99,9 +99,10 @@ public final class ReleaseRequests {
             case PINNED -> FailureMark.PINNED;
             case EXECUTED -> FailureMark.IN_USE;
             case WRONG_SUM -> FailureMark.WRONG_SUM;
+            case TOO_FEW_COPIES -> FailureMark.TOO_FEW_COPIES;
             case REFUSED -> FailureMark.RELEASE_REFUSED;
             case NOT_ARCHIVED -> file.facts().attribute(GivenSum.WRONG_MARK) == null ? null : FailureMark.WRONG_SUM;
-            case RELEASED, NOTHING, KEPT, CHANGED, STORE_DOWN -> null;
+            case RELEASED, NOTHING, KEPT, CHANGED, STORE_DOWN, NOT_READ_BACK -> null;
         };
     }
 }

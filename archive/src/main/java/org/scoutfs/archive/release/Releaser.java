@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,8 +44,8 @@ import org.scoutfs.format.SpaceDemand;
 /**
  * Releases files that are due and whose present data version is in all stores of their rule. Whether a file is due is
  * decided from its rule, pins and records alone. Only then does the {@link CopyCheck} run, and finally the volume
- * compares the data version once more. A file that was staged and has not changed needs
- * {@linkplain FileStatus#forRelease only one store}. Not thread-safe.
+ * compares the data version once more. Every file needs enough {@link LastingCopies}. Of a file that was staged and has
+ * not changed, {@linkplain FileStatus#forRelease only one} is checked. Not thread-safe.
  */
 public final class Releaser {
     /** The total size of the small files that are checked together. */
@@ -92,6 +93,10 @@ public final class Releaser {
         NOT_ARCHIVED,
         /** One of the file's stores does not answer, or the hosts see different copies of it. The log says which. */
         STORE_DOWN,
+        /** The file has too few {@link LastingCopies}. The log says what to do. */
+        TOO_FEW_COPIES,
+        /** The file's copies are all on tape, and none was read back yet. */
+        NOT_READ_BACK,
         /** The file's rule keeps it online. */
         NEVER,
         PINNED,
@@ -113,7 +118,10 @@ public final class Releaser {
      */
     public record Result(Outcome outcome, long blocks, long keptSeconds) {
         boolean isPostponed() {
-            return outcome == Outcome.KEPT || outcome == Outcome.EXECUTED || outcome == Outcome.STORE_DOWN;
+            return switch (outcome) {
+                case KEPT, EXECUTED, STORE_DOWN, TOO_FEW_COPIES, NOT_READ_BACK -> true;
+                default -> false;
+            };
         }
 
         static Result of(Outcome outcome) {
@@ -160,6 +168,11 @@ public final class Releaser {
     /** Whether copies are being checked for a release, here or by the agents of other hosts. Thread-safe. */
     public boolean isChecking() {
         return checks.isChecking() || queue.hasFilesAway();
+    }
+
+    /** Returns why files that are due stay online for lack of copies, and the remedy; else empty. Thread-safe. */
+    public String shortage() {
+        return holds.shortage();
     }
 
     StoreSet stores() {
@@ -380,10 +393,11 @@ public final class Releaser {
             }
             holds.forgetLocalProofs();
             FileStatus now = statuses.read(file.ino());
+            Set<Long> givenUp = givenUpStores();
             if (now == null
                     || !now.rule().equals(file.rule())
-                    || !holds.isOnlyRead(now.withWanted(file.wanted()))
-                    || !now.keepsCopiesOf(file, givenUpStores())) {
+                    || !holds.isOnlyRead(asChecked(now, file, givenUp))
+                    || !now.keepsCopiesOf(file, givenUp)) {
                 return Result.of(Outcome.CHANGED);
             }
             long bytes = 0;
@@ -439,7 +453,7 @@ public final class Releaser {
                     : hasChanged(file.facts(), now.facts())
                             ? Result.of(Outcome.CHANGED)
                             : now.keepsCopiesOf(file, givenUp)
-                                    ? holds.held(now.withWanted(file.wanted()), 0)
+                                    ? holds.held(asChecked(now, file, givenUp), 0)
                                     : Result.of(Outcome.NOT_ARCHIVED);
             if (held == null && Objects.requireNonNull(now).rule().equals(file.rule())) {
                 due.add(file);
@@ -448,6 +462,13 @@ public final class Releaser {
             }
         }
         return due;
+    }
+
+    /** Returns the present status of a file with the stores that were checked, and without those given up since. */
+    private static FileStatus asChecked(FileStatus now, FileStatus checked, Set<Long> givenUp) {
+        Set<Long> unusable = new HashSet<>(now.unusable());
+        unusable.addAll(givenUp);
+        return new FileStatus(now.facts(), now.rule(), checked.wanted(), unusable);
     }
 
     /** Returns the stores whose copies have stopped counting since this process opened them. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -80,6 +81,8 @@ public final class ArchiveStore implements AutoCloseable {
     /** The {@link ObjectStorage#identity} of the place when the store was opened. */
     private final String identity;
 
+    private final FailureDomain domain;
+
     private volatile Guard placeGuard = () -> {};
     private volatile StoreHeader header;
 
@@ -111,6 +114,7 @@ public final class ArchiveStore implements AutoCloseable {
         Path root = storage.directory();
         this.kind = header.version() == StoreHeader.TAPE ? kind(header.version()) : null;
         this.reserve = kind == null ? reserve : Reserve.NONE;
+        this.domain = findDomain(bare, kind == null ? null : new FailureDomain("cartridges " + header.id()));
         if (kind != null) {
             this.layout = kind.open(storage, header.id());
         } else if (header.version() < StoreHeader.PACKED && root != null) {
@@ -135,6 +139,26 @@ public final class ArchiveStore implements AutoCloseable {
                     reserve,
                     (places instanceof SplitStorage split ? split.contents() : places).isRemote());
         }
+    }
+
+    /** The place of the contents decides, unless the control data that lead to them are in memory. */
+    private static FailureDomain findDomain(List<ObjectStorage> places, @Nullable FailureDomain media) {
+        List<FailureDomain> all = new ArrayList<>();
+        for (ObjectStorage place : places) {
+            Path directory = place.directory();
+            all.add(
+                    directory != null
+                            ? FailureDomain.of(directory)
+                            : Storages.isRemote(place.location())
+                                    ? FailureDomain.ofPlace(place.location())
+                                    : new FailureDomain(place.location()));
+        }
+        return all.contains(FailureDomain.MEMORY) ? FailureDomain.MEMORY : media != null ? media : all.getLast();
+    }
+
+    /** Returns what the copies in this store are lost with, as it was when the store was opened. */
+    public FailureDomain domain() {
+        return domain;
     }
 
     private static LayoutKind kind(int version) {

@@ -75,7 +75,7 @@ class FirstOfferTest {
             AgentOptions options = new AgentOptions(
                     "/volume", Map.of(Setting.HIGH_WATER, 85L), false, false, false, 1, 1, 5000, 250, 60_000, true);
             OfferKeeper keeper =
-                    new OfferKeeper(f.context(), marks(), List.of(), () -> false, true, () -> true, options);
+                    new OfferKeeper(f.context(), marks(), List.of(), () -> false, () -> "", true, () -> true, options);
             f.v.pause(ageSeconds);
 
             assertThat(keeper.updateOffer(new SpaceOffer(60, 3, 7, true, "the store hangs")))

@@ -71,7 +71,7 @@ public final class StoresFixture implements AutoCloseable {
 
     public void run(Body test) throws Exception {
         v.cluster.simulation.call(TimeUnit.HOURS.toNanos(2), () -> {
-            change(settings -> settings.with(Setting.SETTLE, 0L));
+            change(settings -> settings.with(Setting.SETTLE, 0L).with(Setting.MIN_COPIES, 1L));
             test.run();
             hanging.clear();
             v.stop();

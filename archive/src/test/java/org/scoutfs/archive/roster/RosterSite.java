@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.agent.AgentStores;
@@ -78,6 +79,7 @@ final class RosterSite implements AutoCloseable {
     void run(Simulation.Body test) throws Exception {
         v.cluster.simulation.call(TimeUnit.HOURS.toNanos(2), () -> {
             change(settings -> settings.learn(A, "tape", 1).learn(B, "disk", 1).with(Setting.SETTLE, 0L));
+            TestContexts.acceptOneCopy(v.volume, v.clock());
             test.run();
             first.stop();
             second.stop();

@@ -33,6 +33,7 @@ final class MoverSite implements AutoCloseable {
         this(world, new VolumeLife(world, new RandomUser(world), hosts, (hosts + 4L) << 30));
         world.stores = ArchiveSimulation.stores(world, life.fsid, unused);
         life.mount();
+        life.setMinCopies();
     }
 
     MoverSite(World world, VolumeLife life) {

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Node;
@@ -174,6 +175,11 @@ final class VolumeLife implements AutoCloseable {
                             PROGRESS_NANOS,
                             () -> settings().store(store.direct().id()) != null);
         }
+    }
+
+    void setMinCopies() throws Exception {
+        Machine first = machines.getFirst();
+        cluster.run(() -> TestContexts.acceptOneCopy(first.volume(), first.node.clock));
     }
 
     ArchiveSettings settings() throws Exception {

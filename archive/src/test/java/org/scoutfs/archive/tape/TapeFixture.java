@@ -162,6 +162,7 @@ public final class TapeFixture {
     public void run(Step test) throws Exception {
         try (cluster) {
             cluster.simulation.call(TimeUnit.DAYS.toNanos(10), () -> {
+                TestContexts.acceptOneCopy(volume, host.clock());
                 test.run();
                 stopAgents();
                 // a command of a drive outlives its process

@@ -1,0 +1,94 @@
+package org.scoutfs.archive.release;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.ArchiveSettings.MinCopies;
+import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.review.ContentSums;
+import org.scoutfs.archive.rules.Rule;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.volume.ChangeIndex;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.error.FsException;
+import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+
+/**
+ * Keeps a volume working on which a release without {@link Setting#MIN_COPIES} has released files onto one copy: it
+ * gets the value 1, as {@link MinCopies#UNDECIDED}. That ends when it has enough stores.
+ */
+public final class CopiesUpgrade {
+    /** A volume without totals that has more files than this is assumed to have released ones. */
+    private static final int MAX_SEARCHED = 20_000;
+
+    private CopiesUpgrade() {}
+
+    /** Brings the settings of the volume, and those of the context's stores, up to date. */
+    public static void run(ArchiveContext context, boolean dryRun) throws FsException {
+        StoreSet stores = context.stores();
+        MinCopies before = stores.settings().minCopies();
+        if (before == MinCopies.DECIDED) {
+            return;
+        }
+        FileStatuses statuses = new FileStatuses(context);
+        boolean enough = hasEnoughStores(context, statuses.book());
+        if (before == MinCopies.UNDECIDED && !(enough && stores.missing().isEmpty())) {
+            return;
+        }
+        boolean keepsOne = !enough && hasReleased(context.volume(), statuses);
+        ArchiveSettings.Change change = present -> present.minCopies() != before
+                ? present
+                : keepsOne
+                        ? present.with(Setting.MIN_COPIES, 1L).with(MinCopies.UNDECIDED)
+                        : present.with(Setting.MIN_COPIES, null);
+        stores.apply(change.apply(stores.settings()));
+        if (!dryRun) {
+            stores.apply(ArchiveSettings.change(context.volume(), context.clock(), change));
+        }
+        if (keepsOne) {
+            context.log()
+                    .problem("this volume has released files onto one copy, and goes on so: add a store with 'scoutfs"
+                            + " archive store add', or accept that with 'scoutfs archive settings --min-copies 1'");
+        } else if (before == MinCopies.UNDECIDED) {
+            context.log().info("the volume has enough stores now, so a release needs two lasting copies");
+        }
+    }
+
+    private static boolean hasEnoughStores(ArchiveContext context, @Nullable RuleBook book) throws FsException {
+        Set<Long> all = context.stores().wanted(context.volume());
+        LastingCopies copies = new LastingCopies(context.stores(), all);
+        long needed = Setting.MIN_COPIES.defaultValue();
+        return copies.count(all) >= needed
+                && (book == null ? Stream.<Rule>of() : book.rules().all().stream())
+                        .map(Rule::stores)
+                        .allMatch(named -> named == null || copies.count(named) >= Math.min(needed, named.size()));
+    }
+
+    private static boolean hasReleased(Volume volume, FileStatuses statuses) throws FsException {
+        VolumeIndexes indexes = statuses.indexes();
+        ContentSums sums = indexes == null ? null : ContentSums.read(volume, indexes);
+        if (sums != null && sums.offlineBytes() > 0) {
+            return true;
+        }
+        ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
+        for (int searched = 0; searched < MAX_SEARCHED; ) {
+            List<Long> inos = index.next().stream().map(SeqEntry::ino).toList();
+            if (inos.isEmpty()) {
+                return false;
+            }
+            if (statuses.facts(inos, (_, _) -> {}).stream()
+                    .anyMatch(file -> !FileStatus.seenByUser(file).offlineCopies().isEmpty())) {
+                return true;
+            }
+            searched += inos.size();
+        }
+        return sums == null;
+    }
+}

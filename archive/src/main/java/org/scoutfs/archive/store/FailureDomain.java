@@ -1,0 +1,69 @@
+package org.scoutfs.archive.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.scoutfs.fuse.mount.MountTable;
+import org.scoutfs.libc.NameText;
+
+/**
+ * What one failure destroys together with the copies in a place, as far as this host can see: a file system, a bucket,
+ * or the cartridges of one store. Copies in equal domains count once.
+ */
+public record FailureDomain(String name) {
+    /** The domain of all places that the next boot empties. A copy there does not count. */
+    public static final FailureDomain MEMORY = new FailureDomain("memory");
+
+    /** A file of this name beside a store says that the volume is a demo, which may be in memory as a whole. */
+    public static final String DEMO_MARK = ".scoutfs-demo";
+
+    /** All places that the mount table does not explain count as one. */
+    private static final FailureDomain UNKNOWN = new FailureDomain("unknown");
+
+    private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs", "devtmpfs", "rootfs");
+    private static final Pattern BUCKET = Pattern.compile("([^:]*://[^/?]*)(?:.*?[?&](endpoint=[^&]*?)/*(?:&.*)?|.*)");
+
+    /**
+     * Returns the domain of a bucket, or of an absolute path without symbolic links. It reads only the mount table,
+     * because a file server may hang.
+     */
+    public static FailureDomain ofPlace(String place) {
+        Matcher bucket = BUCKET.matcher(place);
+        if (Storages.isRemote(place) && bucket.matches()) {
+            return new FailureDomain(bucket.group(1) + " " + bucket.group(2));
+        }
+        try {
+            Path path = NameText.path(place);
+            MountTable.Entry mount = MountTable.read().around(path);
+            if (mount == null) {
+                return UNKNOWN;
+            }
+            return IN_MEMORY.contains(mount.type()) && !Files.exists(path.resolveSibling(DEMO_MARK))
+                    ? MEMORY
+                    : new FailureDomain(mount.device());
+        } catch (IOException e) {
+            return UNKNOWN;
+        }
+    }
+
+    /** Returns the domain of a file or directory, which need not exist. */
+    public static FailureDomain of(Path path) {
+        return ofPlace(NameText.of(withoutLinks(path)));
+    }
+
+    /** Resolves the symbolic links in the part of a path that exists. */
+    public static Path withoutLinks(Path path) {
+        Path whole = path.toAbsolutePath().normalize();
+        for (Path part = whole; part != null; part = part.getParent()) {
+            try {
+                return part.toRealPath().resolve(part.relativize(whole));
+            } catch (IOException e) {
+                // This directory does not exist yet, so its parent is tried.
+            }
+        }
+        return whole;
+    }
+}

@@ -221,15 +221,11 @@
                         <groupId>software.amazon.awssdk</groupId>
                         <artifactId>apache-client</artifactId>
                     </exclusion>
-                    <exclusion>
-                        <groupId>software.amazon.awssdk</groupId>
-                        <artifactId>apache5-client</artifactId>
-                    </exclusion>
                 </exclusions>
             </dependency>
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
-                <artifactId>url-connection-client</artifactId>
+                <artifactId>apache5-client</artifactId>
                 <version>${awssdk.version}</version>
             </dependency>
             <dependency>

@@ -28,7 +28,7 @@
         </dependency>
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
-            <artifactId>url-connection-client</artifactId>
+            <artifactId>apache5-client</artifactId>
         </dependency>
         <dependency>
             <!-- For the headers of encrypted objects. -->

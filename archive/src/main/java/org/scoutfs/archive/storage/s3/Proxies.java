@@ -1,17 +1,12 @@
 package org.scoutfs.archive.storage.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.stream.Stream;
-import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /**
  * Chooses the HTTP proxy for a server from {@code https_proxy}, {@code http_proxy} and {@code no_proxy}. Amazon's
@@ -29,7 +24,7 @@ final class Proxies {
      * @throws IllegalArgumentException if the proxy variable is malformed; the message is for the user
      */
     static ProxyConfiguration of(URI server, S3Environment environment) {
-        ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
+        ProxyConfiguration.Builder proxy = ProxyConfiguration.builder().useEnvironmentVariableValues(false);
         String named = server.getScheme().equals("https")
                 ? environment.first("https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY")
                 : environment.first("http_proxy", "HTTP_PROXY");
@@ -41,28 +36,19 @@ final class Proxies {
         proxy.endpoint(URI.create("http://" + uri.getHost() + ":" + (uri.getPort() < 0 ? HTTP_PORT : uri.getPort())));
         if (uri.getUserInfo() != null) {
             String[] login = uri.getUserInfo().split(":", 2);
-            proxy.username(login[0]).password(login.length > 1 ? login[1] : "");
+            proxy.username(login[0]).password(login.length > 1 ? login[1] : "").preemptiveBasicAuthenticationEnabled(true);
         }
         return proxy.build();
     }
 
-    /** Prepares a connection to a server, through the proxy if there is one. */
-    static HttpURLConnection open(URI server, ProxyConfiguration proxy) throws IOException {
-        if (proxy.host() == null
-                || proxy.nonProxyHosts().stream().anyMatch(server.getHost().toLowerCase(Locale.ROOT)::matches)) {
-            return (HttpURLConnection) server.toURL().openConnection();
-        }
-        HttpURLConnection connection = (HttpURLConnection) server.toURL()
-                .openConnection(
-                        new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
-        if (proxy.username() != null
-                && proxy.password() != null
-                && !proxy.password().isEmpty()) {
-            byte[] login = (proxy.username() + ":" + proxy.password()).getBytes(UTF_8);
-            connection.setRequestProperty(
-                    "Proxy-Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
-        }
-        return connection;
+    /** Builds a client that reaches a server through its proxy, if it has one. */
+    static SdkHttpClient build(Apache5HttpClient.Builder client, URI server, S3Environment environment) {
+        ProxyConfiguration proxy = of(server, environment);
+        boolean direct = proxy.host() == null
+                || proxy.nonProxyHosts().stream().anyMatch(server.getHost().toLowerCase(Locale.ROOT)::matches);
+        return !direct && server.getScheme().equals("https")
+                ? new Tunnel(client, proxy)
+                : client.proxyConfiguration(proxy).build();
     }
 
     private static URI parse(String text) {

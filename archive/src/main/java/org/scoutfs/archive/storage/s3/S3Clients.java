@@ -2,11 +2,15 @@ package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.host.HostClock;
@@ -23,6 +27,7 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -40,17 +45,11 @@ final class S3Clients {
 
     private static final String DEFAULT_PROFILE = "default";
 
-    /**
-     * The JDK property for the number of idle connections that are kept to one server. With the default of five, any
-     * further threads would keep opening new connections.
-     */
-    private static final String KEPT_CONNECTIONS = "http.maxConnections";
+    /** How long each address of a server may take to accept a connection, before the next one is tried. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    static {
-        if (System.getProperty(KEPT_CONNECTIONS) == null) {
-            System.setProperty(KEPT_CONNECTIONS, "64");
-        }
-    }
+    /** More than a process ever uses, so that the renewal of a lock never waits for transfers. */
+    private static final int MAX_CONNECTIONS = 4096;
 
     private final S3Settings settings;
     private final S3Environment environment;
@@ -91,9 +90,9 @@ final class S3Clients {
 
     private S3Client client(ExecutionInterceptor observer, HostClock clock) throws IOException {
         URI endpoint = endpoint();
-        SSLSocketFactory tls = new BufferedTls(TrustedCertificates.sockets(settings.caBundle()));
-        Function<URI, SdkHttpClient> clients = server -> new WriteTimeout(
-                new JdkHttp(tls, Proxies.of(server, environment), environment.timeout()), environment.timeout());
+        TrustManager[] trusted =
+                settings.caBundle() == null ? null : TrustedCertificates.with(Path.of(settings.caBundle()));
+        Function<URI, SdkHttpClient> clients = server -> http(server, trusted, environment);
         String region = region(endpoint);
         // Use only the web identity if there is one: a Kubernetes pod must not fall back to the permissions of its
         // node.
@@ -101,7 +100,8 @@ final class S3Clients {
                 ? environment.role().credentials()
                 : new WebIdentity(environment, region, clients, clock);
         return S3Client.builder()
-                .httpClient(clients.apply(endpoint != null ? endpoint : amazon("s3", region)))
+                // The library closes only an HTTP client that it has got from a builder.
+                .httpClientBuilder(_ -> clients.apply(endpoint != null ? endpoint : amazon("s3", region)))
                 .region(Region.of(region))
                 .endpointOverride(override(endpoint, region))
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
@@ -119,6 +119,23 @@ final class S3Clients {
                         .defaultProfileFile(profiles)
                         .defaultProfileName(profileName()))
                 .build();
+    }
+
+    /**
+     * Builds the HTTP client for a server. It tries all addresses of the server's name in turn, and shows the client
+     * certificate of {@code javax.net.ssl.keyStore}, if that is set.
+     *
+     * @param trusted null means the JDK's well-known certificates
+     */
+    private static SdkHttpClient http(URI server, TrustManager @Nullable [] trusted, S3Environment environment) {
+        Duration timeout = environment.timeout();
+        Apache5HttpClient.Builder client = Apache5HttpClient.builder()
+                .tlsTrustManagersProvider(trusted == null ? null : () -> trusted)
+                .connectionTimeout(Collections.min(List.of(CONNECT_TIMEOUT, timeout)))
+                .socketTimeout(timeout)
+                .maxConnections(MAX_CONNECTIONS)
+                .expectContinueEnabled(false);
+        return new WriteTimeout(Proxies.build(client, server, environment), timeout);
     }
 
     /** Returns the endpoint from the settings or the profile, or null if Amazon's is used. */

@@ -77,8 +77,7 @@ final class S3Parts {
     }
 
     /**
-     * Adds the cause to a refusal that says that the upload is gone. If a server refuses a part before it is sent, the
-     * JDK drops the error code, so a plain status 404 counts too.
+     * Adds the cause to a refusal that says that the upload is gone. A plain status 404 counts too.
      */
     private static IOException explained(RefusedException refused) {
         return refused.status() == 404 && List.of("", "NoSuchUpload").contains(refused.code())

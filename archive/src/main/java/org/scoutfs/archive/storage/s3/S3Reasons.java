@@ -43,7 +43,7 @@ final class S3Reasons {
             return identity.rawMessage();
         }
         if (failure.find(UnknownHostException.class) != null) {
-            return "no host of the name '" + S3Failure.text(failure.root())
+            return "no host of the name '" + S3Failure.text(failure.root()).replaceFirst(": .*", "")
                     + "' is known: check the endpoint and the name service; a server without host names"
                     + " for its buckets needs --path-style";
         }

@@ -12,43 +12,21 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 
 /** The certificates that are trusted to sign those of servers: the JDK's well-known ones, and a site's own. */
 final class TrustedCertificates {
     private TrustedCertificates() {}
 
     /**
-     * Returns a factory of TLS sockets. They show the client certificate of {@code javax.net.ssl.keyStore}, if that is
-     * set.
-     *
-     * @param bundle the file with the site's own certificates; null if there is none
-     */
-    static SSLSocketFactory sockets(@Nullable String bundle) throws IOException {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    SystemPropertyTlsKeyManagersProvider.create().keyManagers(),
-                    bundle == null ? null : with(Path.of(bundle)),
-                    null);
-            return context.getSocketFactory();
-        } catch (GeneralSecurityException e) {
-            throw new IOException("TLS cannot be set up: " + e.getMessage(), e);
-        }
-    }
-
-    /**
      * Returns trust managers for the well-known certificates and those in a file.
      *
      * @param bundle a file of certificates in PEM form
      */
-    private static TrustManager[] with(Path bundle) throws IOException {
+    static TrustManager[] with(Path bundle) throws IOException {
         try {
             List<Certificate> all = new ArrayList<>(wellKnown());
             try (InputStream input = Files.newInputStream(bundle)) {

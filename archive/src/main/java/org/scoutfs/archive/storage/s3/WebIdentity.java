@@ -25,13 +25,14 @@ import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
  * Provides the credentials of a Kubernetes pod or a similar workload. It exchanges a token from a file for keys, with
  * the unsigned request AssumeRoleWithWebIdentity. Amazon's library would need its whole STS client for that.
  * Thread-safe.
  */
-final class WebIdentity implements AwsCredentialsProvider {
+final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
     static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
 
     /** The length of the session that is requested. Every role allows an hour. */
@@ -82,6 +83,11 @@ final class WebIdentity implements AwsCredentialsProvider {
         return keys;
     }
 
+    @Override
+    public void close() {
+        http.close();
+    }
+
     /** Builds the body of the request. Reads the token each time, because its issuer replaces the file. */
     private String form() {
         String file = Objects.requireNonNull(environment.first(TOKEN_FILE));
@@ -111,6 +117,7 @@ final class WebIdentity implements AwsCredentialsProvider {
                         .method(SdkHttpMethod.POST)
                         .uri(server)
                         .putHeader("Content-Type", "application/x-www-form-urlencoded")
+                        .putHeader("Content-Length", Integer.toString(form.length()))
                         .build())
                 .contentStreamProvider(ContentStreamProvider.fromUtf8String(form))
                 .build();

@@ -3,7 +3,9 @@ package org.scoutfs.archive.storage.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,12 +120,38 @@ class S3AccessTest extends S3Fixture {
     @Test
     void httpsGoesThroughTheProxyOfItsVariable() throws IOException {
         try (FaultyServer proxy = new FaultyServer(server, ServerSocketFactory.getDefault())) {
-            proxy.answer(99, "CONNECT", "", request -> HttpMessage.answer(403, ""));
+            proxy.answer(99, "CONNECT", "", request -> HttpMessage.answer(404, ""));
             String target = "127.0.0.1:" + faulty.endpoint().getPort();
             client.at(URI.create("https://" + target))
                     .with("https_proxy", "http://127.0.0.1:" + proxy.endpoint().getPort());
             assertThatThrownBy(this::put).hasMessageContaining("proxy");
             assertThat(proxy.heard()).contains("CONNECT " + target);
+            try (ObjectStorage storage = client.open(store)) {
+                assertThatThrownBy(() -> storage.get("a")).hasMessageContaining("refuses the tunnel with status 404");
+            }
+        }
+    }
+
+    @Test
+    void httpsWorksThroughATunnel() throws Exception {
+        SiteCertificate certificate = SiteCertificate.make(dir);
+        try (FaultyServer secure = new FaultyServer(server, certificate.sockets());
+                FaultyServer proxy = new FaultyServer(server, ServerSocketFactory.getDefault())) {
+            proxy.readBodies((_, near, _) -> {
+                try (Socket far = new Socket("127.0.0.1", secure.endpoint().getPort())) {
+                    near.getOutputStream().write(HttpMessage.answer(200, "", "Via: test").head());
+                    Thread.startVirtualThread(
+                            new FutureTask<>(() -> near.getInputStream().transferTo(far.getOutputStream())));
+                    far.getInputStream().transferTo(near.getOutputStream());
+                }
+                throw new EOFException();
+            });
+            client.at(secure.endpoint()).with("https_proxy", proxy.endpoint().toString());
+            try (ObjectStorage storage = client.open(store + "?ca-bundle=" + certificate.bundle())) {
+                storage.put("a", text("a"));
+                assertThat(storage.get("a")).isEqualTo(text("a"));
+                assertThat(storage.info("b")).isNull();
+            }
         }
     }
 

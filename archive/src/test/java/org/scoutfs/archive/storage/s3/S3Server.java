@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.scoutfs.testing.Needs;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -199,7 +198,6 @@ public final class S3Server implements AutoCloseable {
     /** Makes a bucket with requests. */
     public void createBucket(String name, boolean versioned) {
         try (S3Client client = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder())
                 .region(Region.US_EAST_1)
                 .endpointOverride(endpoint())
                 .forcePathStyle(true)

@@ -43,14 +43,16 @@ final class PinAccount {
     }
 
     private static PinLimits limits(Vfs vfs) throws FsException {
-        try {
-            return PinLimits.parse(NameText.decode(vfs.getxattr(ROOT, Vfs.ROOT_INO, NameText.encode(PinLimits.RULES))));
-        } catch (FsException e) {
-            if (e.errno() == Errno.ENODATA) {
-                return PinLimits.DEFAULT;
+        for (String name : List.of(PinLimits.RULES, PinLimits.FORMER_RULES)) {
+            try {
+                return PinLimits.parse(NameText.decode(vfs.getxattr(ROOT, Vfs.ROOT_INO, NameText.encode(name))));
+            } catch (FsException e) {
+                if (e.errno() != Errno.ENODATA) {
+                    throw e;
+                }
             }
-            throw e;
         }
+        return PinLimits.DEFAULT;
     }
 
     private long total() throws FsException {

@@ -15,6 +15,7 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.rules.BadRulesException;
 import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.rules.RuleStores;
 import org.scoutfs.archive.rules.Rules;
 import org.scoutfs.archive.rules.RulesCheck;
 import org.scoutfs.archive.rules.RulesPreview;
@@ -107,7 +108,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                 Volume volume = new MountedVolume(target.mountPath())) {
             requireRules(volume);
             if (file == null) {
-                show(StoredRules.read(volume));
+                show(volume);
                 return 0;
             }
             if (target.stores().isEmpty()) {
@@ -141,8 +142,11 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         }
     }
 
-    private void show(@Nullable String rules) {
-        String text = rules == null ? "" : StoredRules.text(rules);
+    private void show(Volume volume) throws FsException {
+        String rules = StoredRules.read(volume);
+        RuleStores stores = RuleStores.read(volume, ArchiveSettings.read(volume));
+        String text = stores.text();
+        stores.gaps().forEach(gap -> err().println("rules: " + gap.text()));
         if (text.isBlank()) {
             err().println("rules: the volume has none; the options of the agent apply to all files");
         }
@@ -216,8 +220,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     private int preview(Volume volume, Rules rules, List<ArchiveStore> stores, ArchiveSettings settings)
             throws FsException, IOException {
         out().flush();
-        RuleBook book =
-                Objects.requireNonNull(RuleBook.of(volume, settings.ids(KnownStore.State::isEnded), target.log()));
+        RuleBook book = Objects.requireNonNull(RuleBook.of(volume, settings, target.log()));
         Set<Long> ids = settings.ids(KnownStore.State.ACTIVE::equals);
         stores.forEach(store -> ids.add(store.id()));
         RulesPreview preview = new RulesPreview(volume, book.indexes(), book.rules(), rules, ids);

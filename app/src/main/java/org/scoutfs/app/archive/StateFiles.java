@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
@@ -29,11 +30,15 @@ import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Marks;
 import org.scoutfs.format.OfflineVersion;
+import org.scoutfs.format.PinLimits;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.libc.NameText;
 
 /** Provides the files of a {@link RestorePlan}, with their contents from the stores. Not thread-safe. */
 final class StateFiles implements EarlierFiles {
+    /** A restore of paths leaves the rules of the volume as they are, like its settings. */
+    private static final Set<String> NOT_COPIED = Set.of(OfflineVersion.NAME, PinLimits.RULES, PinLimits.FORMER_RULES);
+
     /** The number of directory entries that form one batch for reading contents ahead. */
     private static final int WINDOW = 4096;
 
@@ -73,7 +78,7 @@ final class StateFiles implements EarlierFiles {
         // Records and marks are not restored, because the agent archives the new file afresh.
         List<Xattr> xattrs = ExpiredSum.removedFrom(ino, inode).xattrs().stream()
                 .filter(xattr -> !ContentsChoice.isRecord(xattr) && !Marks.isMark(xattr.name()))
-                .filter(xattr -> !NameText.decode(xattr.name()).equals(OfflineVersion.NAME))
+                .filter(xattr -> !NOT_COPIED.contains(NameText.decode(xattr.name())))
                 .map(xattr -> new Xattr(xattr.name(), xattr.value()))
                 .toList();
         return new Inode(stat, xattrs, inode.target(), (item.flags() & InodeItem.FLAG_RETENTION) != 0);

@@ -14,6 +14,8 @@ import org.scoutfs.archive.retire.LostVersions;
 import org.scoutfs.archive.roster.AgentEntry;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView;
+import org.scoutfs.archive.rules.RuleStores;
+import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.ioctl.VolumePath;
@@ -35,8 +37,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Give up a store that is gone or destroyed. Released files that only this store had"
                     + " become unreadable.",
-            "The store's copies no longer count, and no file waits for it. Files that a rule sent to"
-                    + " this store are copied into all other stores instead. Reading a released file that only"
+            "The store's copies no longer count, and no file waits for it, unless its rule names no other store."
+                    + " Reading a released file that only"
                     + " this store had fails with an error, and 'scoutfs status' lists the file.",
             "Nothing in the store is deleted: 'scoutfs archive store add' takes it back. The command warns if the agent"
                     + " of another host still reaches the store."
@@ -80,7 +82,9 @@ final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer
                     Roster.read(stores.volume()), known, stores.volume().ident());
             long now = host.clock().wallTime().seconds();
             ArchiveSettings settings = stores.change(present -> withLost(present, known, now));
+            String _ = StoredRules.keep(stores.volume());
             log.plain("the store " + known.shown() + " is lost, and its copies no longer count");
+            RuleStores.read(stores.volume(), settings).gaps().forEach(gap -> log.problem(gap.text()));
             if (!warning.isEmpty()) {
                 log.problem(warning);
             }

@@ -2,16 +2,19 @@ package org.scoutfs.archive.agent;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.release.CopiesUpgrade;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
@@ -41,6 +44,9 @@ public final class Agent {
     private boolean begun;
 
     private String reported = "";
+
+    /** The rules that acted when the agent last looked; empty if there were none, and null before that. */
+    private volatile @Nullable String rules;
 
     /** Opens the volume that is mounted at a path. */
     @FunctionalInterface
@@ -261,6 +267,7 @@ public final class Agent {
         try (AgentSession session = new AgentSession(context, devices, options, threads)) {
             begun = true;
             reported = "";
+            followRules(volume);
             if (options.isService()) {
                 watchSettings(volume, set, threads);
             }
@@ -308,7 +315,26 @@ public final class Agent {
                 log.info("the stores of the volume have changed; the agent now uses the new ones");
                 threads.renew();
             }
+            followRules(volume);
             return SETTINGS_MS;
         });
+    }
+
+    private void followRules(Volume volume) throws FsException {
+        if (options.dryRun()) {
+            return;
+        }
+        try {
+            String latest = Objects.requireNonNullElse(StoredRules.keep(volume), "");
+            if (rules != null && !latest.equals(rules)) {
+                log.info("the rules of the volume, or their stores, have changed; 'scoutfs archive rules' prints them");
+            }
+            rules = latest;
+        } catch (FsException e) {
+            // Files must be recalled and released even if the volume takes no attribute now.
+            if (e.errno() != Errno.ENOSPC && e.errno() != Errno.EROFS) {
+                throw e;
+            }
+        }
     }
 }

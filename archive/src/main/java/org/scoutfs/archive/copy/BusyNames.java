@@ -133,10 +133,10 @@ public final class BusyNames {
         }
     }
 
-    /** Opens the file that now has the name. Returns null if a rule excludes that file from the store. */
+    /** Opens the file that now has the name. Returns null unless its rule is known, and includes the store. */
     private @Nullable VolumeFile openIncluded(Name name) throws FsException {
         long ino = volume.lookup(name.directory, NameText.encode(name.text));
         FileStatus file = statuses.read(ino);
-        return file == null || file.rule().includes(store.id()) ? volume.open(ino, Volume.Access.READ_DEVICE) : null;
+        return file != null && file.rule().includes(store.id()) ? volume.open(ino, Volume.Access.READ_DEVICE) : null;
     }
 }

@@ -109,7 +109,7 @@ final class CopyPlanner {
 
     /**
      * Marks the files that a rule excludes from the store. Returns the files that could not be marked; these are
-     * copied, because nothing would find them later.
+     * tried again, because nothing would find them later.
      */
     private Set<Long> markExcluded(List<FileStatus> batch) throws FsException {
         List<AttributeChange> marks = batch.stream()
@@ -131,7 +131,10 @@ final class CopyPlanner {
     private @Nullable Result decide(FileStatus file, boolean unmarked, Plan plan) throws FsException {
         VolumeFile.State state = file.state();
         SumCheck sum = SumCheck.of(statuses.indexes() == null ? null : file.facts());
-        if (!file.needsCopyIn(store) && !unmarked) {
+        if (unmarked) {
+            return files.failed(file.ino(), "its rule leaves out this store, and that cannot be noted on the file");
+        }
+        if (!file.needsCopyIn(store)) {
             if (!file.hasContents()) {
                 sum.mark(volume, null);
             }

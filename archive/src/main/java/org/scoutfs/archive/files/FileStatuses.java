@@ -9,7 +9,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.AgentLog;
@@ -49,7 +48,7 @@ public final class FileStatuses {
      */
     public @Nullable RuleBook book() throws FsException {
         if (!bookKnown) {
-            book = RuleBook.of(volume, stores.settings().ids(KnownStore.State::isEnded), log);
+            book = RuleBook.of(volume, stores.settings(), log);
             bookKnown = true;
         }
         return book;

@@ -22,6 +22,7 @@ import org.scoutfs.libc.ShownText;
  *     store add}
  * @param heir the id of the store that has the past of this retired store; 0 if there is none
  * @param sinceSeconds the Unix time at which the store got its present {@code state}
+ * @param namesake the id of the store that has taken over the name of this one; 0 if there is none
  */
 public record KnownStore(
         long id,
@@ -32,9 +33,12 @@ public record KnownStore(
         long heir,
         long sinceSeconds,
         Traffic traffic,
-        KnownKey key) {
+        KnownKey key,
+        long namesake) {
     /** The pattern of a valid store name. A name has no slash, so that it cannot be mistaken for an absolute path. */
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,31}");
+
+    private static final String NAMESAKE = "namesake=";
 
     /** The life-cycle state of a store. */
     public enum State {
@@ -54,7 +58,7 @@ public record KnownStore(
             return this == ACTIVE || this == RETIRING;
         }
 
-        /** Whether the store will never get a copy again, so that rules which name it need other stores. */
+        /** Whether the store will never get a copy again, so that its successor takes its place in rules. */
         public boolean isEnded() {
             return this != ACTIVE && this != OMITTED;
         }
@@ -82,28 +86,48 @@ public record KnownStore(
         this(id, name, place, state, learned, heir, sinceSeconds, traffic, KnownKey.NONE);
     }
 
+    /** Creates the entry for a store that has its own name. */
+    public KnownStore(
+            long id,
+            String name,
+            String place,
+            State state,
+            boolean learned,
+            long heir,
+            long sinceSeconds,
+            Traffic traffic,
+            KnownKey key) {
+        this(id, name, place, state, learned, heir, sinceSeconds, traffic, key, 0);
+    }
+
     public KnownStore withKey(KnownKey other) {
-        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, traffic, other);
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, traffic, other, namesake);
     }
 
     public KnownStore withTraffic(Traffic other) {
-        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, other, key);
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, other, key, namesake);
     }
 
     public KnownStore withState(State other, long nowSeconds) {
-        return other == state ? this : new KnownStore(id, name, place, other, learned, heir, nowSeconds, traffic, key);
+        return other == state
+                ? this
+                : new KnownStore(id, name, place, other, learned, heir, nowSeconds, traffic, key, namesake);
     }
 
     public KnownStore withName(String other) {
-        return new KnownStore(id, other, place, state, learned, heir, sinceSeconds, traffic, key);
+        return new KnownStore(id, other, place, state, learned, heir, sinceSeconds, traffic, key, namesake);
+    }
+
+    public KnownStore withNamesake(long other) {
+        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, traffic, key, other);
     }
 
     public KnownStore withPlace(String other) {
-        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds, traffic, key);
+        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds, traffic, key, namesake);
     }
 
     public KnownStore withHeir(long other) {
-        return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic, key);
+        return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic, key, namesake);
     }
 
     /** Whether a text is the name, id or place of this store. The options of a place are ignored. */
@@ -136,14 +160,15 @@ public record KnownStore(
                         Long.toString(sinceSeconds),
                         URLEncoder.encode(new String(NameText.encode(place), ISO_8859_1), ISO_8859_1))
                 + traffic.encode()
-                + key.encode();
+                + key.encode()
+                + (namesake == 0 ? "" : " " + NAMESAKE + hex.toHexDigits(namesake));
     }
 
     /** Returns the words of a store's line that {@link #decode} ignores, each with a leading space. */
     static String unknownWords(String line) {
         return Stream.of(line.split(" ", -1))
                 .skip(7)
-                .filter(word -> !Traffic.isOwn(word) && !KnownKey.isOwn(word))
+                .filter(word -> !Traffic.isOwn(word) && !KnownKey.isOwn(word) && !word.startsWith(NAMESAKE))
                 .map(word -> " " + word)
                 .collect(Collectors.joining());
     }
@@ -167,6 +192,11 @@ public record KnownStore(
                 HexFormat.fromHexDigitsToLong(words[4]),
                 Long.parseLong(words[5]),
                 Traffic.decode(List.of(words).subList(7, words.length)),
-                KnownKey.decode(List.of(words).subList(7, words.length)));
+                KnownKey.decode(List.of(words).subList(7, words.length)),
+                Stream.of(words)
+                        .filter(word -> word.startsWith(NAMESAKE))
+                        .mapToLong(word -> HexFormat.fromHexDigitsToLong(word.substring(NAMESAKE.length())))
+                        .findFirst()
+                        .orElse(0));
     }
 }

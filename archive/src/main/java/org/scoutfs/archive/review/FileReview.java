@@ -59,10 +59,9 @@ public final class FileReview {
         return facts.stat().onlineBlocks() > 0 && !copies().isEmpty();
     }
 
-    /** Whether the file has no copy, and its rule requires none. */
+    /** Whether the file has no copy, and its rule gives it none. */
     private boolean isInNoStore() {
-        Set<Long> named = file.rule().stores();
-        return named != null && named.isEmpty() && copies().isEmpty();
+        return (!file.rule().archives() || file.rule().lacksStore()) && copies().isEmpty();
     }
 
     /**

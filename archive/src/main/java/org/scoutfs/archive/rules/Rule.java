@@ -1,9 +1,9 @@
 package org.scoutfs.archive.rules;
 
-import java.util.Collections;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * How the files of a rule are archived and released.
  *
  * @param stores the ids of the stores that get a copy; null for all stores
+ * @param namesOneStore whether the administrator has written exactly one store, and so has chosen a single copy. A rule
+ *     that has only one of its stores left does not
  * @param releases whether the files may be released at all
  * @param settleSeconds the settle time, or {@link #UNSET} for the agent's option
  * @param releaseAfterSeconds the release age, {@link #UNSET} for the agent's option, or {@link #NEVER}
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record Rule(
         String name,
         @Nullable Set<Long> stores,
+        boolean namesOneStore,
         boolean releases,
         long settleSeconds,
         long releaseAfterSeconds,
@@ -25,14 +28,20 @@ public record Rule(
     public static final long UNSET = -1;
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The rule for files that no other rule matches. */
-    public static final Rule DEFAULT = new Rule("default", null, true, UNSET, UNSET, Stub.NONE);
+    /** Stands for the stores of a rule that has none left. Its files lack this copy, so they are not released. */
+    static final long NO_STORE = Long.MIN_VALUE;
 
-    /** The safe choice for a file whose rule cannot be determined: archive it to all stores, and never release it. */
-    public static final Rule UNKNOWN = new Rule("unknown", null, false, UNSET, UNSET, Stub.NONE);
+    /** The rule for files that no other rule matches. */
+    public static final Rule DEFAULT = new Rule("default", null, false, true, UNSET, UNSET, Stub.NONE);
+
+    /** The rule for a file whose own is not known, if no rule leaves out a store. The file is never released. */
+    public static final Rule UNKNOWN = new Rule("unknown", null, false, false, UNSET, UNSET, Stub.NONE);
+
+    /** The rule for a file whose own is not known, and may leave out any store. The file waits. */
+    static final Rule UNPLACED = new Rule("unknown", Set.of(NO_STORE), false, false, UNSET, UNSET, Stub.NONE);
 
     /** The rule for a file with {@link GatewayFlags#NO_ARCHIVE}. */
-    public static final Rule GATEWAY = new Rule("no-archive flag", Set.of(), false, UNSET, UNSET, Stub.NONE);
+    public static final Rule GATEWAY = new Rule("no-archive flag", Set.of(), false, false, UNSET, UNSET, Stub.NONE);
 
     public boolean archives() {
         return stores == null || !stores.isEmpty();
@@ -42,10 +51,18 @@ public record Rule(
         return stores == null || stores.contains(store);
     }
 
-    Rule without(Set<Long> ended) {
-        return stores == null || Collections.disjoint(stores, ended)
-                ? this
-                : new Rule(name, null, releases, settleSeconds, releaseAfterSeconds, stub);
+    /** Whether the files should be archived, and wait because the rule has no store in use or is not known. */
+    public boolean lacksStore() {
+        return stores != null && stores.size() == 1 && stores.contains(NO_STORE);
+    }
+
+    /** Returns the ids as the stores of a rule. The stores that are left do not wait for those that are gone. */
+    static Set<Long> remaining(Collection<Long> ids) {
+        Set<Long> left = new HashSet<>(ids);
+        if (left.size() > 1) {
+            left.remove(NO_STORE);
+        }
+        return Set.copyOf(left);
     }
 
     /**
@@ -69,10 +86,12 @@ public record Rule(
     Rule joined(Rule other, boolean keepsOnline) {
         Set<Long> both = stores == null || other.stores == null
                 ? null
-                : Stream.concat(stores.stream(), other.stores.stream()).collect(Collectors.toUnmodifiableSet());
+                : remaining(Stream.concat(stores.stream(), other.stores.stream()).toList());
+        boolean one =
+                namesOneStore && (!other.archives() || other.namesOneStore && Objects.equals(stores, other.stores));
         boolean released = releases && !keepsOnline;
-        return Objects.equals(both, stores) && released == releases
+        return Objects.equals(both, stores) && released == releases && one == namesOneStore
                 ? this
-                : new Rule(name + " + " + other.name, both, released, settleSeconds, releaseAfterSeconds, stub);
+                : new Rule(name + " + " + other.name, both, one, released, settleSeconds, releaseAfterSeconds, stub);
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.volume.Volume;
@@ -21,74 +22,69 @@ public final class RuleBook {
 
     private final Volume volume;
     private final VolumeIndexes indexes;
-    private final Set<Long> ended;
+    private final ArchiveSettings settings;
     private final AgentLog log;
-    private volatile Parsed last = new Parsed(null, Rules.NONE, false);
+    private volatile Parsed last = new Parsed(null, Rules.NONE);
 
-    private record Parsed(@Nullable String value, Rules rules, boolean sound) {}
+    private record Parsed(@Nullable String value, Rules rules) {}
 
     /** The rules that were found for a batch of inodes. Inodes that are gone or damaged are left out. */
     public record Batch(Rules rules, List<RuledFile> inodes, Directories directories) {}
 
-    private RuleBook(Volume volume, VolumeIndexes indexes, Set<Long> ended, AgentLog log) {
-        this.ended = ended;
+    private RuleBook(Volume volume, VolumeIndexes indexes, ArchiveSettings settings, AgentLog log) {
+        this.settings = settings;
         this.volume = volume;
         this.indexes = indexes;
         this.log = log;
     }
 
-    /**
-     * Returns the volume's rule book without regard to retired or lost stores; null on a volume of format version 1.
-     */
+    /** Returns the volume's rule book for its present stores; null on a volume of format version 1. */
     public static @Nullable RuleBook of(Volume volume, AgentLog log) throws FsException {
-        return of(volume, Set.of(), log);
+        return of(volume, ArchiveSettings.read(volume), log);
+    }
+
+    /** Does the same as {@link #of(Volume, AgentLog)}. */
+    public static @Nullable RuleBook of(Volume volume, Set<Long> unused, AgentLog log) throws FsException {
+        return of(volume, log);
     }
 
     /**
      * Returns the volume's rule book, or null on a volume of format version 1, where the agent's options apply to all
      * files.
      *
-     * @param ended the ids of the stores that get no more copies; a rule that names one of them sends its files to all
-     *     other stores
+     * @param settings say which stores the names in the rules mean
      */
-    public static @Nullable RuleBook of(Volume volume, Set<Long> ended, AgentLog log) throws FsException {
+    public static @Nullable RuleBook of(Volume volume, ArchiveSettings settings, AgentLog log) throws FsException {
         VolumeIndexes indexes = volume.indexes();
-        return indexes == null ? null : new RuleBook(volume, indexes, ended, log);
+        return indexes == null ? null : new RuleBook(volume, indexes, settings, log);
     }
 
     public VolumeIndexes indexes() {
         return indexes;
     }
 
-    /**
-     * Returns the current rules. If the stored ones cannot be parsed, returns the last valid rules or, if there are
-     * none, rules that archive everything and release nothing.
-     */
+    /** Returns the rules that act. If the stored ones cannot be parsed, returns rules by which all files wait. */
     public Rules rules() throws FsException {
         String value = StoredRules.read(volume);
         Parsed known = last;
         if (!Objects.equals(value, known.value)) {
-            known = parse(value, known);
+            known = new Parsed(value, parse(value));
             last = known;
         }
         return known.rules;
     }
 
-    private Parsed parse(@Nullable String value, Parsed before) {
+    private Rules parse(@Nullable String value) {
         try {
-            Parsed parsed = new Parsed(
-                    value,
-                    value == null ? Rules.NONE : StoredRules.decode(value).without(ended),
-                    true);
+            Rules rules = value == null ? Rules.NONE : StoredRules.decode(new RuleStores(value, settings).acting());
             log.troubles().clear(ArchiveTrouble.RELEASING, TROUBLE);
-            return parsed;
+            return rules;
         } catch (BadRulesException e) {
-            String problem = "the volume's rules cannot be read (" + e.getMessage() + "), so "
-                    + (before.sound ? "the previous rules still apply" : "nothing is released")
-                    + ": set them again with 'scoutfs archive rules --set'";
+            String problem = "the volume's rules cannot be read (" + e.getMessage()
+                    + "), so no file is archived or released: set them again with 'scoutfs archive rules --set'";
             log.problem(problem);
             log.troubles().report(ArchiveTrouble.RELEASING, TROUBLE, problem);
-            return new Parsed(value, before.sound ? before.rules : Rules.UNREADABLE, before.sound);
+            return Rules.UNREADABLE;
         }
     }
 
@@ -97,6 +93,7 @@ public final class RuleBook {
      */
     public void reportMissingStores(Rules rules, Set<Long> stores) {
         Rule lacking = rules.all().stream()
+                .filter(rule -> !rule.equals(Rule.UNPLACED))
                 .filter(rule -> rule.stores() != null && !stores.containsAll(rule.stores()))
                 .findFirst()
                 .orElse(null);

@@ -12,12 +12,12 @@ public final class Rules {
     /** The empty rules of a volume on which none were ever set. */
     public static final Rules NONE = new Rules("none", List.of(), PinLimits.DEFAULT);
 
-    /** The substitute for rules that cannot be parsed: archive everything, release nothing. */
+    /** The substitute for rules that cannot be parsed: all files wait. */
     static final Rules UNREADABLE = new Rules(
             "unreadable",
             List.of(new Clause(
                     new Condition(List.of(), List.of(), 0, Long.MAX_VALUE, Set.of(), Set.of()),
-                    Rule.UNKNOWN,
+                    Rule.UNPLACED,
                     true,
                     new Clause.Lines(1, 1, 1))),
             PinLimits.DEFAULT);
@@ -42,28 +42,7 @@ public final class Rules {
                 || conditions.stream().anyMatch(condition -> !condition.names().isEmpty());
     }
 
-    /**
-     * Returns these rules as they apply after some stores were retired or lost: a rule that names such a store uses all
-     * stores instead.
-     */
-    Rules without(Set<Long> ended) {
-        Set<Long> named = new TreeSet<>(ended);
-        named.removeIf(store -> rules.stream().noneMatch(rule -> rule.stores() != null && rule.includes(store)));
-        return named.isEmpty()
-                ? this
-                : new Rules(
-                        id + "-" + Long.toHexString(named.stream().reduce(0L, (a, b) -> a ^ b)),
-                        clauses.stream()
-                                .map(clause -> new Clause(
-                                        clause.condition(),
-                                        clause.rule().without(ended),
-                                        clause.keepsOnline(),
-                                        clause.lines()))
-                                .toList(),
-                        pins);
-    }
-
-    /** Returns an id without spaces that changes whenever rules are set, or one of their stores is retired or lost. */
+    /** Returns an id without spaces that changes whenever rules are set, or their names come to mean other stores. */
     public String id() {
         return id;
     }
@@ -133,11 +112,13 @@ public final class Rules {
         }
         List<Integer> numbers = matchingRules(file, directories);
         if (numbers.isEmpty()) {
-            return Rule.UNKNOWN;
+            return rules.stream().anyMatch(rule -> rule.stores() != null) ? Rule.UNPLACED : Rule.UNKNOWN;
         }
         Rule rule = numbers.size() == 1 ? get(numbers.getFirst()) : combine(numbers);
         boolean hasUnreadNames = needsNames() && file.stat().nlink() > FileFacts.MAX_LINKS;
-        return hasUnreadNames && mayBeStricter(rule) ? Rule.UNKNOWN : rule;
+        return hasUnreadNames && mayBeStricter(rule)
+                ? new Rule(Rule.UNKNOWN.name(), rule.stores(), false, false, Rule.UNSET, Rule.UNSET, Stub.NONE)
+                : rule;
     }
 
     /**

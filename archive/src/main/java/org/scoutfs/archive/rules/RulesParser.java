@@ -194,6 +194,7 @@ final class RulesParser {
         return new Rule(
                 PastedText.withPlainBlanks(table.text("name", number)),
                 archives ? stores(table) : Set.of(),
+                Set.copyOf(table.texts("stores")).size() == 1,
                 archives && releases,
                 table.seconds("settle", Rule.UNSET),
                 never ? Rule.NEVER : table.seconds("release_after", Rule.UNSET),
@@ -210,6 +211,6 @@ final class RulesParser {
             }
             ids.add(id);
         }
-        return ids.isEmpty() ? null : Set.copyOf(ids);
+        return ids.isEmpty() ? null : Rule.remaining(ids);
     }
 }

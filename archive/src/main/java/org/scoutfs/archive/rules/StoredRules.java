@@ -6,22 +6,29 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.rules.PatternParser.Syntax;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.PinLimits;
 
 /**
  * Reads and writes the rules in the attribute {@link PinLimits#RULES} of the root directory. Its value is a header line
  * for programs, followed by the text as it was given. The header has the ids of the users and stores that the text
- * mentions, since other hosts may know them by other names.
+ * mentions, since other hosts may know them by other names. It also says how many stores the volume knew then. An empty
+ * value says that the volume has no rules.
  *
- * <pre>pin_bytes=N pin_seconds=N id=HEX user:NAME=UID store:NAME=ID      names URL-encoded, numbers decimal</pre>
+ * <pre>pin_bytes=N pin_seconds=N id=HEX known=N user:NAME=UID store:NAME=ID   names URL-encoded, numbers decimal</pre>
  *
  * <p>Older versions of ScoutFS treat brackets, braces and backslashes in a pattern as plain characters. So does this
  * version, unless the header has the word {@code patterns=shell}. Only a text that uses these characters gets that
@@ -33,6 +40,7 @@ public final class StoredRules {
     /** The maximum size of the rules text, so that it fits into an attribute together with the header line. */
     public static final int MAX_BYTES = 48 << 10;
 
+    private static final String ID = "\\p{XDigit}{16}";
     private static final String SHELL_WORD = "patterns=shell";
 
     /**
@@ -87,7 +95,7 @@ public final class StoredRules {
     public static Rules decode(String value) throws BadRulesException {
         try {
             String id = words(value).getOrDefault("id", "");
-            if (!id.matches("\\p{XDigit}{16}")) {
+            if (!id.matches(ID)) {
                 throw new BadRulesException(1, "the rules were not written by 'scoutfs archive rules --set'");
             }
             return parser(value).parse(id, text(value));
@@ -118,6 +126,33 @@ public final class StoredRules {
         } catch (IllegalArgumentException e) {
             return Map.of();
         }
+    }
+
+    /** Returns a value in which names mean other stores. Its id differs if any store does. */
+    static String withStores(String value, Map<String, Long> stores) {
+        String[] parts = value.split("\n", 2);
+        String id = words(value).getOrDefault("id", "");
+        if (stores.equals(stores(value)) || parts.length < 2 || !id.matches(ID)) {
+            return value;
+        }
+        long otherId = HexFormat.fromHexDigitsToLong(id);
+        String header = parts[0];
+        for (Map.Entry<String, Long> store : new TreeMap<>(stores).entrySet()) {
+            String word = " " + URLEncoder.encode("store:" + store.getKey(), UTF_8) + "=";
+            header = header.replaceFirst(Pattern.quote(word) + "\\S+", word + store.getValue());
+            otherId = 31 * otherId + store.getValue();
+        }
+        return header.replace(" id=" + id, " id=" + HexFormat.of().toHexDigits(otherId)) + "\n" + parts[1];
+    }
+
+    /** Returns how many stores the volume knew when the rules were set; any number of them if that was not noted. */
+    static int knownStores(String value) {
+        String count = words(value).getOrDefault("known", "");
+        return count.matches("\\d{1,9}") ? Integer.parseInt(count) : Integer.MAX_VALUE;
+    }
+
+    private static String withKnownStores(String value, ArchiveSettings settings) {
+        return value.replaceFirst(" id=" + ID, "$0 known=" + settings.stores().size());
     }
 
     private static Map<String, String> words(String value) {
@@ -158,15 +193,50 @@ public final class StoredRules {
     /** Returns the value of the attribute, or null if the volume never had rules. */
     public static @Nullable String read(Volume volume) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            return root.record(PinLimits.RULES);
+            String value = root.record(PinLimits.RULES);
+            return value == null ? root.record(PinLimits.FORMER_RULES) : value.isEmpty() ? null : value;
         }
     }
 
     /** Sets the attribute, and syncs the volume so that the value is durable. */
     public static void write(Volume volume, String value) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            root.setRecord(PinLimits.RULES, value);
+            root.setRecord(PinLimits.RULES, withKnownStores(value, ArchiveSettings.read(volume)));
         }
+        keep(volume);
         volume.sync();
+    }
+
+    /**
+     * Takes over the rules of an earlier release, or notes that there are none. From then on
+     * {@link PinLimits#FORMER_RULES} is only a duplicate of the rules that act, which this method renews. Agents of
+     * earlier releases go by it, and would otherwise copy files into stores that their rule leaves out.
+     *
+     * @return the rules that act; null if there are none
+     */
+    public static @Nullable String keep(Volume volume) throws FsException {
+        VolumeIndexes indexes = volume.indexes();
+        if (indexes == null) {
+            return null;
+        }
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            String duplicate = root.record(PinLimits.FORMER_RULES);
+            ArchiveSettings settings = ArchiveSettings.read(volume);
+            if (root.record(PinLimits.RULES) == null) {
+                String value = duplicate == null ? "" : withKnownStores(duplicate, settings);
+                boolean _ = root.replaceRecord(new RecordChange(Volume.ROOT, PinLimits.RULES, null, value));
+            }
+            String stored = read(volume);
+            String acting = stored == null ? null : new RuleStores(stored, settings).acting();
+            if (acting == null && duplicate != null) {
+                indexes.change(
+                        List.of(AttributeChange.remove(Volume.ROOT, PinLimits.FORMER_RULES)),
+                        VolumeIndexes.Failed.THROW);
+            } else if (acting != null && !acting.equals(duplicate)) {
+                boolean _ =
+                        root.replaceRecord(new RecordChange(Volume.ROOT, PinLimits.FORMER_RULES, duplicate, acting));
+            }
+            return acting;
+        }
     }
 }

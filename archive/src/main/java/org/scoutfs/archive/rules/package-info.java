@@ -1,6 +1,6 @@
 /**
- * The rules that decide which stores a file is archived to, and when it is released. They are kept as TOML in an
- * attribute of the root directory, so all hosts see the same rules. {@link org.scoutfs.archive.rules.RuleBook} finds
+ * The rules that decide which stores a file is archived to, and when it is released. They are kept as TOML in a
+ * hidden attribute of the root directory, which all hosts see. {@link org.scoutfs.archive.rules.RuleBook} finds
  * the rule of a file from the volume's current contents. Marks only help to find candidates: no file is released or
  * left out because of a mark alone.
  */

@@ -207,9 +207,11 @@ class RulesInAgentTest {
             long file = v.create("/f", 100);
             v.set(Volume.ROOT, PinLimits.RULES, "by hand");
             v.start(AT_ONCE);
-            v.awaitCopies(file, TAPE, DISK);
             v.pause(60);
+            assertThat(v.copies(file)).isEmpty();
             assertThat(v.log.troubles().lines()).contains("rules cannot be read");
+            v.setRules("[[rule]];release = false");
+            v.awaitCopies(file, TAPE, DISK);
             v.stop();
 
             v.setRules("[[rule]];release_after = 0");

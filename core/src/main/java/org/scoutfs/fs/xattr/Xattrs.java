@@ -13,6 +13,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Limits;
 import org.scoutfs.format.Marks;
+import org.scoutfs.format.PinLimits;
 import org.scoutfs.format.XattrTags;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.fs.Capability;
@@ -29,6 +30,9 @@ import org.scoutfs.lock.LockRange;
 
 /** The extended attributes of a mount (spec/filesystem/xattrs.md). Inodes passed in are pinned by the caller. */
 public final class Xattrs implements ExtendedAttributes {
+    private static final byte[] RULES = NameText.encode(PinLimits.RULES);
+    private static final byte[] FORMER_RULES = NameText.encode(PinLimits.FORMER_RULES);
+
     /** Fail if the attribute exists. */
     public static final int CREATE = 1;
 
@@ -65,7 +69,7 @@ public final class Xattrs implements ExtendedAttributes {
         if (kind.isAcl()) {
             return acls.get(inode, name);
         }
-        if (name.length > Limits.XATTR_NAME_MAX) {
+        if (name.length > Limits.XATTR_NAME_MAX || Arrays.equals(name, RULES) && !who.mayReadTrusted()) {
             throw new FsException(Errno.ENODATA);
         }
         ClusterLock group = fs.locks().lockInode(inode.ino(), LockMode.READ);
@@ -98,6 +102,8 @@ public final class Xattrs implements ExtendedAttributes {
     @Override
     public List<byte[]> list(Credentials who, Inode inode) throws FsException {
         List<byte[]> names = list(inode, false);
+        // A program such as rsync -X would remove the rules, or carry them to another volume.
+        names.removeIf(name -> Arrays.equals(name, FORMER_RULES));
         // Asked only where it matters: the answer may be costly.
         if (names.stream().anyMatch(XattrName.TRUSTED::startsWith) && !who.mayReadTrusted()) {
             names.removeIf(XattrName.TRUSTED::startsWith);

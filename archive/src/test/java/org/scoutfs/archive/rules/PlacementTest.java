@@ -1,0 +1,182 @@
+package org.scoutfs.archive.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.pool.StoresFixture.C;
+import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
+
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.KnownStore.State;
+import org.scoutfs.archive.pool.StoresFixture;
+import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.format.PinLimits;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.vfs.SimpleCredentials;
+
+/** Files stay in the stores of their rule, whatever happens to the root's attributes and to those stores. */
+class PlacementTest {
+    private static final String RULE = "[[rule]]\nname = 'on-site'\npath = '/private'\nstores = ['tape']\n";
+
+    private StoresFixture f;
+    private RuledVolume v;
+
+    @BeforeEach
+    void make(@TempDir Path directory) throws Exception {
+        f = new StoresFixture(directory);
+        v = f.v;
+    }
+
+    @AfterEach
+    void close() {
+        f.close();
+    }
+
+    private static String encode(String text) throws BadRulesException {
+        return StoredRules.encode(text, new StoredRules.Names(_ -> null, _ -> A), 1);
+    }
+
+    private static KnownStore store(long id, String name, State state, long heir) {
+        return new KnownStore(id, name, "/" + id, state, false, heir, 0);
+    }
+
+    private static RuleStores rules(String text, KnownStore... stores) throws BadRulesException {
+        ArchiveSettings settings = ArchiveSettings.NONE;
+        for (KnownStore store : stores) {
+            settings = settings.with(store);
+        }
+        return new RuleStores(encode(text), settings);
+    }
+
+    private static void assertMeans(RuleStores rules, long id, String name) throws BadRulesException {
+        assertThat(StoredRules.decode(rules.acting()).all().getFirst().stores()).containsExactly(id);
+        assertThat(rules.text().replace('"', '\'')).isEqualTo(RULE.replace("tape", name));
+        assertThat(rules.gaps()).isEmpty();
+    }
+
+    private String duplicate() throws Exception {
+        try (VolumeFile root = v.volume.open(Volume.ROOT, Volume.Access.READ)) {
+            return String.valueOf(root.record(PinLimits.FORMER_RULES));
+        }
+    }
+
+    @Test
+    void aNameMeansItsStoreOrTheOneThatHasTakenItsPlace() throws Exception {
+        KnownStore next = store(B, "next", State.ACTIVE, 0);
+        KnownStore last = store(C, "last", State.ACTIVE, 0);
+        KnownStore lost = store(A, "tape-lost", State.LOST, 0);
+
+        assertMeans(rules(RULE, store(A, "tape", State.ACTIVE, 0), next), A, "tape");
+        assertMeans(rules(RULE, store(A, "other", State.ACTIVE, 0), next.withName("tape")), A, "other");
+        assertMeans(rules(RULE, store(A, "tape", State.RETIRING, B), next, last), B, "next");
+        assertMeans(
+                rules(RULE, store(A, "tape", State.RETIRED, B), store(B, "next", State.RETIRING, C), last), C, "last");
+        assertMeans(rules(RULE, lost, next, last.withName("tape")), C, "tape");
+        assertMeans(rules(RULE, lost.withNamesake(C), next, last), C, "last");
+    }
+
+    @Test
+    void onlyTheNamesOfStoresChangeInThePrintedRules() throws Exception {
+        String text = """
+            [[rule]] # stores = "tape"
+            name = 'stores = "tape"'
+            files = "tape"
+            stores = [ # 'tape' ]
+                %s,
+            ]
+            """;
+        assertThat(rules(text.formatted("' tape'"), store(A, "new", State.ACTIVE, 0))
+                        .text())
+                .isEqualTo(text.formatted("\"new\""));
+    }
+
+    @Test
+    void aRuleWithOneStoreLeftUsesItButHasNotChosenASingleCopy() throws Exception {
+        f.run(() -> {
+            f.add(A, B, C);
+            v.setRules("[[rule]];stores = ['tape', 'disk']");
+            f.set(A, State.LOST);
+
+            Rule rule = RuleBook.of(v.volume, v.log).rules().all().getFirst();
+            assertThat(rule.stores()).containsExactly(B);
+            assertThat(rule.namesOneStore()).isFalse();
+        });
+    }
+
+    @Test
+    void filesWaitWhileTheirStoreIsGoneAndThenGoToItsNamesakeAlone() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.change(now -> now.with(now.store(A).withName("tape")));
+            v.setRules(RULE);
+            f.start();
+            long old = v.create("/private/old", 100);
+            v.awaitCopies(old, A);
+
+            f.change(now -> now.with(now.store(A).withState(State.LOST, 0)));
+            long fresh = v.create("/private/new", 100);
+            v.pause(60);
+            v.awaitCopies(v.create("/public", 100), B);
+            assertThat(v.copies(old)).containsExactly(A);
+            assertThat(v.copies(fresh)).isEmpty();
+            assertThat(new Releaser(f.context(), _ -> false, false).release(old, 0).outcome())
+                    .isNotEqualTo(Releaser.Outcome.RELEASED);
+            assertThat(RuleStores.read(v.volume, ArchiveSettings.read(v.volume)).gaps())
+                    .singleElement()
+                    .matches(gap -> gap.text().contains("'on-site' has no store in use, since tape is lost"));
+            assertThat(StoredRules.stores(duplicate()).values()).doesNotContain(A, B);
+
+            f.change(now -> now.withNameFree("tape", C)
+                    .with(new KnownStore(C, "tape", f.path(C).toString(), State.ACTIVE, false, 0, 0)));
+            v.awaitCopies(fresh, C);
+            v.awaitCopies(old, A, C);
+            assertThat(v.lines.toString()).contains("the rules of the volume, or their stores, have changed");
+        });
+    }
+
+    @Test
+    void theRulesOfAnEarlierReleaseAreTakenOverAndThenOutliveTheirFormerAttribute() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            v.set(Volume.ROOT, PinLimits.FORMER_RULES, encode(RULE));
+            f.start();
+            v.awaitCopies(v.create("/private/first", 100), A);
+            String kept = duplicate();
+
+            for (String other : new String[] {null, encode("")}) {
+                v.set(Volume.ROOT, PinLimits.FORMER_RULES, other);
+                assertThat(StoredRules.text(StoredRules.read(v.volume))).isEqualTo(RULE);
+                v.await("the duplicate for older agents", () -> duplicate().equals(kept));
+            }
+            assertThat(v.vfs.listxattr(CALLER, Volume.ROOT)).isEmpty();
+            assertThatThrownBy(() -> v.vfs.getxattr(
+                            new SimpleCredentials(1000, 1000, Set.of(), 0, Set.of()),
+                            Volume.ROOT,
+                            NameText.encode(PinLimits.RULES)))
+                    .hasMessage("No data available");
+        });
+    }
+
+    @Test
+    void aVolumeWithoutRulesGetsNoneFromACopyOfAnotherRoot() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.start();
+            v.awaitCopies(v.create("/first", 100), A, B);
+
+            v.set(Volume.ROOT, PinLimits.FORMER_RULES, encode(RULE));
+            v.awaitCopies(v.create("/private/file", 100), A, B);
+            v.await("the removal of the foreign rules", () -> duplicate().equals("null"));
+        });
+    }
+}

@@ -12,6 +12,7 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
+import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -35,6 +36,9 @@ import org.scoutfs.error.Reason;
  *   <li>else the object with the digest from such a record of another store, if this store names objects by digest;
  *   <li>else the object in that store's record, if the file {@linkplain OfflineContents#grewSince has only grown}.
  * </ol>
+ *
+ * <p>If that finds nothing, it looks for a copy that a store has inherited. A file lacks the record of that copy after
+ * the volume went back to a snapshot from before a retirement.
  *
  * <p>A copy that turns out to be damaged is noted, even if another store has a sound one. Thread-safe.
  */
@@ -77,12 +81,12 @@ public final class Sources {
      */
     CopyReader open(long ino, VolumeFile file, OfflineContents contents, CopyAccess access)
             throws IOException, FsException {
-        return open(ino, file, contents, access, stores.all());
+        return open(ino, file, contents, access, stores.all(), stores.all());
     }
 
     /**
      * Opens a reader for the given contents from all stores except {@code not}, in order to copy them into that store.
-     * It does not wait for stores that are down.
+     * That store itself is read only for what it has inherited. It does not wait for stores that are down.
      *
      * @throws UnloadedException if the copy is on tape, so that the file has to be staged first
      */
@@ -90,7 +94,7 @@ public final class Sources {
             throws IOException, FsException {
         List<ArchiveStore> others =
                 stores.all().stream().filter(store -> store.id() != not.id()).toList();
-        CopyReader reader = open(ino, file, contents, CopyAccess.BACKGROUND, others);
+        CopyReader reader = open(ino, file, contents, CopyAccess.BACKGROUND, others, List.of(not));
         try {
             reader.requireLoaded();
             return reader;
@@ -101,7 +105,12 @@ public final class Sources {
     }
 
     private CopyReader open(
-            long ino, VolumeFile file, OfflineContents contents, CopyAccess access, List<ArchiveStore> from)
+            long ino,
+            VolumeFile file,
+            OfflineContents contents,
+            CopyAccess access,
+            List<ArchiveStore> from,
+            List<ArchiveStore> heirs)
             throws IOException, FsException {
         List<Copy> copies = new ArrayList<>();
         Map<Copy, ArchiveRecord> records = new HashMap<>();
@@ -118,6 +127,9 @@ public final class Sources {
                 records.put(copies.getLast(), record);
             }
         }
+        if (copies.isEmpty()) {
+            copies.addAll(inherited(ino, file, contents, heirs));
+        }
         IOException absent = whyStoreAbsent(ino, file);
         if (copies.isEmpty()) {
             throw absent != null ? absent : noCopy(ino, file, reasons);
@@ -130,29 +142,52 @@ public final class Sources {
         });
     }
 
+    /** Asks the stores themselves, because the settings may have gone back too, and then name no heir. */
+    private List<Copy> inherited(long ino, VolumeFile file, OfflineContents contents, List<ArchiveStore> heirs)
+            throws FsException, IOException {
+        List<Copy> copies = new ArrayList<>();
+        for (KnownStore former : stores.settings().stores()) {
+            ArchiveRecord record = stores.store(former.id()) == null ? record(ino, file, former.id()) : null;
+            if (record == null || record.version() != contents.version()) {
+                continue;
+            }
+            for (ArchiveStore heir : heirs) {
+                Inheritance past = new Inheritance(heir, former.id());
+                ArchiveRecord found = stores.isDown(heir)
+                        ? null
+                        : stores.call(heir, () -> past.readableList(Inheritance.group(ino))
+                                .get(Inheritance.key(record)));
+                if (found != null) {
+                    copies.add(new Copy(heir, found.location()));
+                }
+            }
+        }
+        return copies;
+    }
+
     /** Returns why a store that may have the file is not open; null if there is no such store. */
     private @Nullable IOException whyStoreAbsent(long ino, VolumeFile file) throws FsException {
         for (StoreSet.Missing store : stores.missing()) {
-            if (store.id() == 0 || hasRecord(ino, file, store.id())) {
+            if (store.id() == 0 || record(ino, file, store.id()) != null) {
                 return new IOException(Reason.of(store.why()));
             }
         }
         return null;
     }
 
-    private static boolean hasRecord(long ino, VolumeFile file, long store) throws FsException {
+    private static @Nullable ArchiveRecord record(long ino, VolumeFile file, long store) throws FsException {
         for (String name : List.of(ArchiveRecord.name(store), ArchiveStore.RECORD)) {
             ArchiveRecord record = ArchiveRecord.parse(file.record(name));
             if (record != null && record.isFor(ino, store)) {
-                return true;
+                return record;
             }
         }
-        return false;
+        return null;
     }
 
     private DamagedObjectException noCopy(long ino, VolumeFile file, Set<String> reasons) throws FsException {
         for (KnownStore store : stores.settings().stores()) {
-            if (!store.state().isUsable() && hasRecord(ino, file, store.id())) {
+            if (!store.state().isUsable() && record(ino, file, store.id()) != null) {
                 return new DamagedObjectException(
                         "no store in use has it; a copy is in the store " + store.shown() + ", which is "
                                 + store.state().word() + "; to use that store again, run 'scoutfs archive store add'");

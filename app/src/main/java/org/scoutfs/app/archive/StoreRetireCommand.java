@@ -13,6 +13,7 @@ import org.scoutfs.archive.pool.Timeouts;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.retire.Retirement;
+import org.scoutfs.archive.rules.RuleStores;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.cli.command.Advice;
@@ -35,8 +36,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Copy everything that is needed from a store into another one, so that the first can be" + " switched off.",
             "This includes the earlier states of the catalog, with the deleted and overwritten files"
-                    + " that they keep. As soon as the command starts, the store gets no more copies, and files"
-                    + " that a rule sent to it go to all other stores. Agents may keep running.",
+                    + " that they keep. As soon as the command starts, the store gets no more copies, and the other"
+                    + " one takes its place in the rules. Agents may keep running.",
             "Nothing is deleted. If the command is interrupted, repeat it: it resumes where it" + " stopped."
         },
         footer = {
@@ -61,6 +62,9 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
             description = "Copy into this store. Default: the active directory or bucket that was added last.")
     private @Nullable String to;
 
+    @Mixin
+    private UnencryptedOption unencrypted = new UnencryptedOption();
+
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
         AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
@@ -83,6 +87,8 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
                 }
                 ArchiveStore store = require(opened, known);
                 ArchiveStore heir = chooseHeir(stores, opened, known);
+                unencrypted.checkHeir(opened, store, heir);
+                requireChosen(RuleStores.read(stores.volume(), stores.settings()), known, opened, heir, host);
                 Retirement.Result result =
                         new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
                 log.plain(
@@ -106,6 +112,21 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
             }
         }
         return 0;
+    }
+
+    /** Throws if the default heir would get the files of a rule that may have been written to keep them out of it. */
+    private void requireChosen(RuleStores rules, KnownStore retiring, StoreSet opened, ArchiveStore heir, Host host)
+            throws FsException {
+        KnownStore known = Objects.requireNonNull(opened.settings().store(heir.id()));
+        List<String> widened = rules.leavingOut(known, retiring);
+        if (to == null && !widened.isEmpty() && !rules.isNew(known, host.clock().wallTime().seconds())) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "the rule '" + widened.getFirst() + "' names " + retiring.name() + " and leaves out " + known.name()
+                            + ", which would get its files as the heir",
+                    new Advice("add a new store first; or, if " + known.name() + " may have these files, repeat this"
+                            + " command with --to " + known.name()));
+        }
     }
 
     private static String retiredMessage(KnownStore store) {

@@ -19,21 +19,36 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.GivenUpObjects;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
 /** Copies the catalog and the {@link StoreHistory} of a store. */
 final class PastCopy {
     private static final int BUFFER_BYTES = 4 << 20;
+    private static final String SEGMENTS = "catalog/segments/";
 
-    private PastCopy() {}
+    private final HostClock clock;
+    private final AgentLog log;
+    private final RetirementProgress progress;
+    private int leftOut;
+
+    PastCopy(HostClock clock, AgentLog log, RetirementProgress progress) {
+        this.clock = clock;
+        this.log = log;
+        this.progress = progress;
+    }
+
+    /** Returns how many states all calls of {@link #copy} have left out, because they are damaged. */
+    int leftOut() {
+        return leftOut;
+    }
 
     /**
-     * Copies all states that the destination lacks, each after its segments. Returns how many states the destination
-     * has afterwards.
+     * Copies all states that the destination lacks, each after its segments. Reads them back, and returns how many sound
+     * states the destination has afterwards.
      */
-    static int copy(ObjectStorage from, ObjectStorage to, HostClock clock, AgentLog log, RetirementProgress progress)
-            throws IOException {
+    int copy(ObjectStorage from, ObjectStorage to) throws FsException, IOException {
         Catalog source = new Catalog(from, clock);
         Set<CatalogState> done = new HashSet<>(new Catalog(to, clock).allStates());
         Set<String> segments = new HashSet<>();
@@ -64,6 +79,9 @@ final class PastCopy {
                 }
             }
         }
+        damaged.addAll(removeDamaged(to, from.location()));
+        done.removeAll(damaged);
+        leftOut += damaged.size();
         for (String object : new GivenUpObjects(from).notes().keySet()) {
             new GivenUpObjects(to).add(object);
         }
@@ -75,6 +93,31 @@ final class PastCopy {
             history.write(to);
         }
         return done.size();
+    }
+
+    /**
+     * Reads the copied states back, and removes the damaged ones with the segments that only they have. So the next run
+     * copies them again, and a retirement that is cancelled leaves no damage in the heir.
+     */
+    private List<CatalogState> removeDamaged(ObjectStorage to, String source) throws FsException, IOException {
+        Catalog copy = new Catalog(to, clock);
+        List<CatalogState> all = copy.allStates();
+        List<CatalogState> damaged = copy.verify(
+                all,
+                problem -> log.problem("a state of " + source + " is damaged, and is left out: " + problem),
+                done -> progress.show(
+                        "reading", "read back " + done + " of " + Counted.of(all.size(), "state"), done, all.size()));
+        if (!damaged.isEmpty()) {
+            // A state that only cannot be read now stays, since this may be its last copy.
+            StateObjects.delete(to, copy.destroyed(_ -> {}));
+            Set<String> unused = new HashSet<>();
+            to.forEach(SEGMENTS, segment -> unused.add(segment.name()));
+            for (CatalogState state : copy.allStates()) {
+                unused.removeAll(StateObjects.read(to, state).segments().keySet());
+            }
+            to.delete(List.copyOf(unused));
+        }
+        return damaged;
     }
 
     private static void copy(StateObjects state, ObjectStorage from, ObjectStorage to, Set<String> done)

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.NeedReader;
 import org.scoutfs.archive.inventory.Resolver;
@@ -17,7 +18,6 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneLock;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -27,6 +27,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.roster.Role;
 import org.scoutfs.archive.roster.Roster;
+import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -36,6 +37,7 @@ import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.catalog.TemporaryFile;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.error.Counted;
@@ -112,20 +114,20 @@ public final class Retirement {
             requireSameStores();
             List<Inheritance> earlier = Inheritance.in(store);
             progress.begin("copying the earlier states");
-            int states = PastCopy.copy(store.storage(), inheritance.storage(), clock, log, progress);
+            PastCopy past = new PastCopy(clock, log, progress);
+            int states = past.copy(store.storage(), inheritance.storage());
             InheritedCopies copies = new InheritedCopies(context, store, inheritance, progress);
-            long damagedStates = readStatesBack();
-            damagedStates += missingStates(store.storage());
+            long lostStates = missingStates(store.storage());
             for (Inheritance one : earlier) {
-                damagedStates += missingStates(one.storage());
+                lostStates += missingStates(one.storage());
             }
             long unresolved = copyContents(copies);
             for (Inheritance one : earlier) {
-                states += passOn(one);
+                states += passOn(one, past);
             }
             volume.sync();
-            Result result =
-                    new Result(copies.copied(), copies.bytes(), states, copies.failed() + damagedStates + unresolved);
+            long failed = copies.failed() + lostStates + past.leftOut() + unresolved;
+            Result result = new Result(copies.copied(), copies.bytes(), states, failed);
             if (result.failed == 0) {
                 requireAllRead();
                 requireSameStores();
@@ -135,21 +137,6 @@ public final class Retirement {
             }
             return result;
         }
-    }
-
-    /** Returns how many of the copied states are damaged. */
-    private int readStatesBack() throws FsException, IOException {
-        Catalog copy = new Catalog(inheritance.storage(), clock);
-        List<CatalogState> all = copy.allStates();
-        return copy.verify(
-                        all,
-                        problem -> log.problem("a state of " + store.location() + " is damaged: " + problem),
-                        done -> progress.show(
-                                "reading",
-                                "read back " + done + " of " + Counted.of(all.size(), "state"),
-                                done,
-                                all.size()))
-                .size();
     }
 
     /** The needs of the volume and of each catalog are sorted, and each has about the records of a state. */
@@ -215,8 +202,7 @@ public final class Retirement {
         store.checkLocks();
         heir.checkLocks();
         long now = context.nowSeconds();
-        long usedSeconds = new Catalog(store.storage(), clock)
-                .allStates().stream().mapToLong(CatalogState::unixSeconds).min().orElse(now);
+        long usedSeconds = usedSince(now);
         ArchiveSettings.change(volume, clock, present -> {
             requireActiveHeir(present);
             ArchiveSettings next = present;
@@ -237,7 +223,22 @@ public final class Retirement {
             }
             return next;
         });
+        String _ = StoredRules.keep(volume);
         context.stores().writeSettings(volume, log);
+    }
+
+    /** Returns the earliest known Unix time at which the store was in use. Prune may have removed its first states. */
+    private long usedSince(long now) throws FsException, IOException {
+        long since = now;
+        for (CatalogState state : new Catalog(store.storage(), clock).allStates()) {
+            since = Math.min(since, state.unixSeconds());
+        }
+        List<Long> oldest = new ChangeIndex(volume, ChangeIndex.START).nextInos();
+        for (FileFacts file : new FileStatuses(context).facts(oldest, (_, _) -> {})) {
+            ArchiveRecord record = ArchiveRecord.of(file, store);
+            since = record == null ? since : Math.min(since, record.archivedSeconds());
+        }
+        return since;
     }
 
     private void requireActiveHeir(ArchiveSettings present) throws FsException {
@@ -368,22 +369,23 @@ public final class Retirement {
             List<String> _ = reader.readInherited(earlier);
         }
         context.stores().missing().forEach(other -> unread.add(Reason.of(other.why())));
-        List<ArchiveStore> answering = context.stores().answering(StoreSet.TIMEOUT_NANOS);
         for (ArchiveStore other : context.stores().all()) {
             if (other.id() == store.id()) {
                 continue;
             }
-            if (other.id() == heir.id() || answering.contains(other)) {
-                unread.addAll(reader.readCatalog(other.id(), other.storage()));
-            } else {
-                unread.add(other.location() + " does not answer");
+            try {
+                context.stores().run(other, other::checkPresent);
+            } catch (IOException e) {
+                unread.add(Reason.of(e));
+                continue;
             }
+            unread.addAll(reader.readCatalog(other.id(), other.storage()));
         }
         return unresolved[0];
     }
 
     /** Passes on to the heir what the retiring store has itself inherited, and returns the number of states in it. */
-    private int passOn(Inheritance earlier) throws IOException {
+    private int passOn(Inheritance earlier, PastCopy past) throws FsException, IOException {
         Inheritance next = new Inheritance(heir, earlier.retired());
         for (long group : earlier.groups()) {
             Map<String, ArchiveRecord> list = new TreeMap<>();
@@ -396,7 +398,7 @@ public final class Retirement {
             }
             next.write(group, list);
         }
-        return PastCopy.copy(earlier.storage(), next.storage(), clock, log, progress);
+        return past.copy(earlier.storage(), next.storage());
     }
 
     private int missingStates(ObjectStorage control) throws IOException {

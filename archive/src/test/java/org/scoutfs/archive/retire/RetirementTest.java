@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.StateObjects;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.NeedReader;
 import org.scoutfs.archive.inventory.Resolver;
@@ -358,6 +360,90 @@ class RetirementTest {
             }
             v.pause(2);
             assertThat(retire(A, B).failed()).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStoreIsNotRetiredWhileItsStatesAreLeftOutAndTheHeirKeepsNoDamage(boolean missing) throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.start();
+            v.awaitCopies(v.create("/file", 100), A, B);
+            f.awaitState(A);
+            v.stop();
+            Map<Path, byte[]> segments = new HashMap<>();
+            try (Stream<Path> all = Files.list(f.path(A).resolve("catalog/segments"))) {
+                for (Path segment : all.toList()) {
+                    segments.put(segment, Files.readAllBytes(segment));
+                    Files.delete(segment);
+                    if (!missing) {
+                        Files.write(segment, new byte[segments.get(segment).length]);
+                    }
+                }
+            }
+
+            assertThat(retire(A, B).failed()).isPositive();
+            assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
+            assertThat(new Catalog(new Inheritance(f.store(B), A).storage(), v.clock()).verify(_ -> {}))
+                    .isEmpty();
+
+            for (Map.Entry<Path, byte[]> segment : segments.entrySet()) {
+                Files.write(segment.getKey(), segment.getValue());
+            }
+            Retirement.Result result = retire(A, B);
+            assertThat(result.failed()).isZero();
+            assertThat(result.states()).isPositive();
+        });
+    }
+
+    @Test
+    void aReleasedFileComesFromTheHeirAfterTheVolumeWentBackToBeforeTheRetirement() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.start();
+            List<Long> files = List.of(v.create("/read", 100), v.create("/copied", 2 << 20));
+            for (long file : files) {
+                v.awaitCopies(file, A);
+                f.release(file);
+            }
+            v.stop();
+            f.add(B);
+            assertThat(retire(A, B).failed()).isZero();
+            f.switchOff(A);
+
+            // A snapshot has neither the heir's records nor the retirement. The administrator gives the store up.
+            for (long file : files) {
+                v.set(file, ArchiveRecord.name(B), null);
+            }
+            f.set(A, KnownStore.State.LOST);
+            f.start();
+            v.read(files.getFirst());
+            v.awaitCopies(files.getLast(), A, B);
+            v.read(files.getLast());
+        });
+    }
+
+    @Test
+    void aPruneBetweenAddAndRetireDoesNotHideTheReplacement() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.start();
+            v.awaitCopies(v.create("/old", 100), A);
+            f.awaitState(A);
+            f.change(now -> now.with(
+                    new KnownStore(B, "next", f.path(B).toString(), KnownStore.State.ACTIVE, false, 0, v.now())));
+            v.pause(10);
+            v.awaitCopies(v.create("/new", 100), A, B);
+            f.awaitState(A);
+            v.stop();
+            Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+            StateObjects.delete(
+                    f.store(A).storage(),
+                    catalog.allStates().subList(0, catalog.allStates().size() - 1));
+
+            assertThat(retire(A, B).failed()).isZero();
+            assertThat(ArchiveSettings.read(v.volume).hasFewerStores()).isFalse();
         });
     }
 

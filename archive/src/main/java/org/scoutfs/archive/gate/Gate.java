@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.scoutfs.archive.gate.Witness.Version;
 import org.scoutfs.archive.gate.Witness.Want;
 import org.scoutfs.archive.gate.Witness.Who;
@@ -64,7 +65,10 @@ public final class Gate implements AutoCloseable {
     /** An object that is to be deleted, with the claims to its copies. */
     private record Claimed(ObjectStorage.Info object, List<Claim> claims) {
         List<CopyLocation> starts() {
-            return claims.stream().map(Claim::start).distinct().toList();
+            return claims.stream()
+                    .flatMap(claim -> Stream.of(claim.start(), claim.held))
+                    .distinct()
+                    .toList();
         }
     }
 
@@ -186,7 +190,11 @@ public final class Gate implements AutoCloseable {
     private boolean isDispensable(ObjectStorage.Info object, List<Claim> claims, Set<CopyLocation> replaced)
             throws IOException {
         for (Claim claim : claims) {
-            if (!replaced.contains(claim.start()) && !hasOtherContents(object, claim)) {
+            // A spare copy is wanted while the recorded one is damaged. No record leads to it, so it is enough that it
+            // has been moved.
+            if (!replaced.contains(claim.start())
+                    && !replaced.contains(claim.held)
+                    && !hasOtherContents(object, claim)) {
                 // A file may have lost its name since prune has read it, which is no disagreement.
                 if (claim.want.who() != Who.UNREADABLE_FILE) {
                     disagreed = true;

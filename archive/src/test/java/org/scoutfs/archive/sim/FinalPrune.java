@@ -101,6 +101,7 @@ final class FinalPrune {
                     store.objectBytes(record) + OBJECT_BYTES,
                     Long::sum);
         }
+        addSpareCopies(store, needed, living);
         SortedMap<String, Long> left = contents(store);
         left.keySet().removeAll(withCopiesOfUnarchivedFiles(world, life, store));
         // A writer may end between a pack and its table. If that pack is cold, a restored volume cannot rule out that a
@@ -122,6 +123,25 @@ final class FinalPrune {
                     bytes,
                     living.get(name));
         });
+    }
+
+    /** A killed agent may have left a second copy. If the recorded one is damaged, that is the last sound one. */
+    private static void addSpareCopies(SimulatedStore store, Set<ArchiveRecord> needed, Map<String, Long> living)
+            throws Exception {
+        Set<Long> damaged = store.direct().damage().inos();
+        for (ArchiveRecord record : needed) {
+            if (!damaged.contains(record.object().ino())) {
+                continue;
+            }
+            for (String name : contents(store).keySet()) {
+                if (name.startsWith(PackWriter.PREFIX)
+                        && !living.containsKey(name)
+                        && PackIndex.read(store.plain(), store.plain().info(name)).stream()
+                                .anyMatch(copy -> copy.name().equals(record.object()))) {
+                    living.put(name, store.objectBytes(record) + OBJECT_BYTES);
+                }
+            }
+        }
     }
 
     /**

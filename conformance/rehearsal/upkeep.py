@@ -31,7 +31,7 @@ class Upkeep:
     def prune(self, host: Host) -> None:
         now = time.monotonic()
         oldest = min(user.needs_past_since or now for user in self.users)
-        host.archive("prune", f"--min-age={PAST_SECONDS + now - oldest:.0f}s", killable=True, excuse=self.bucket_hangs)
+        host.archive("prune", "--discard-past", "--force", f"--min-age={PAST_SECONDS + now - oldest:.0f}s", killable=True, excuse=self.bucket_hangs)
 
     def verify(self, host: Host) -> None:
         host.archive("verify", "--all", killable=True, excuse=self.bucket_hangs)

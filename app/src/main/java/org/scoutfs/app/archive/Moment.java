@@ -80,7 +80,7 @@ public final class Moment implements ITypeConverter<Moment.At> {
         }
         Matcher span = SPAN.matcher(words);
         if (span.matches()) {
-            return new At(true, new TimeSpan().convert(span.group(1)));
+            return new At(true, new TimeSpan.Unambiguous().convert(span.group(1)));
         }
         if (words.matches("\\d\\d?[/.-]\\d\\d?[/.-]\\d.*")) {
             throw new BadValue(

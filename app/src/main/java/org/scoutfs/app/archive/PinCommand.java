@@ -46,7 +46,7 @@ final class PinCommand extends CommandWithHelp implements Callable<Integer> {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            converter = TimeSpan.class,
+            converter = TimeSpan.Unambiguous.class,
             description = "End the pins after this long, such as 12h or 2w.")
     private @Nullable Long seconds;
 

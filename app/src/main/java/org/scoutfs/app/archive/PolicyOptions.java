@@ -5,6 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.cli.command.HelpLayout;
+import org.scoutfs.cli.value.TimeSpan;
 import picocli.CommandLine.Option;
 
 /** The options that exist both as settings of a volume and as options of an agent. */
@@ -37,9 +38,9 @@ final class PolicyOptions {
             order = HelpLayout.RARE,
             names = "--keep",
             paramLabel = "TIME",
-            converter = Seconds.class,
+            converter = TimeSpan.WithUnit.class,
             description = "With --high-water, do not release files that were archived or staged within this time."
-                    + " Default: 10m, but 0 while programs wait for space.")
+                    + " Default: 10min, but 0 while programs wait for space.")
     private @Nullable Long keep;
 
     @Option(
@@ -57,7 +58,7 @@ final class PolicyOptions {
             paramLabel = "TIME",
             converter = Seconds.class,
             description = "With --high-water, let programs wait for space while the agent releases files. They fail"
-                    + " if the agent could free nothing for this long. 0 turns waiting off. Default: 1m.")
+                    + " if the agent could free nothing for this long. 0 turns waiting off. Default: 1min.")
     private @Nullable Long spaceWait;
 
     /** Returns the settings that were given on the command line. */

@@ -1,18 +1,23 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.inventory.Inventory;
+import org.scoutfs.archive.pool.KeepPast;
+import org.scoutfs.archive.prune.ExpiringPast;
 import org.scoutfs.archive.prune.Prune;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.HelpLayout;
+import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
@@ -26,7 +31,8 @@ import picocli.CommandLine.Option;
         description = {
             "Permanently delete old states of the catalog, and the copies that are no longer needed,"
                     + " from the stores.",
-            "It deletes earlier states that are older than --keep-states. Then it deletes the copies of"
+            "It deletes earlier states that are older than the setting keep-past, which is forever until you set"
+                    + " it, and thins out the others. Then it deletes the copies of"
                     + " removed files and of earlier data versions, unless a file or a remaining state needs"
                     + " them. What it deletes can no longer be restored or undeleted. Packs that are mostly"
                     + " obsolete are rewritten to free their space, and small ones are merged. Agents may keep"
@@ -52,18 +58,10 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
     @Option(
             names = "--min-age",
             paramLabel = "TIME",
-            converter = Seconds.class,
-            description = "Keep objects that were written within this time; default 1d.")
+            converter = TimeSpan.Unambiguous.class,
+            description = "Keep objects that were written within this time; default 1d. If you give it, the past is"
+                    + " kept at least this long too.")
     private @Nullable Long minAge;
-
-    @Option(
-            names = "--keep-states",
-            paramLabel = "TIME",
-            converter = SettingValues.Past.class,
-            description = "Keep earlier states of the catalog for this long, with the contents that they need."
-                    + " 'archive restore --at' can go back this far. Default: the volume's setting keep-past,"
-                    + " or --min-age if that is longer or the volume has no such setting.")
-    private @Nullable Long keepStates;
 
     @Option(
             names = {"-n", "--dry-run"},
@@ -80,35 +78,77 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
     @Option(
             order = HelpLayout.RARE,
             names = "--discard-past",
-            description = "Delete the states that are within keep-past but older than --keep-states even if the store"
-                    + " is full and that may give it no room.")
+            description = "Ignore keep-past, and delete the past that is older than --min-age, or all of it: the last"
+                    + " resort for a full store. Without --force, it only says what would go.")
     private boolean discardsPast;
 
-    private PruneOptions options(ArchiveSettings settings) {
-        long keepPast = minAge == null
-                ? settings.value(Setting.KEEP_PAST)
-                : Math.max(minAge, settings.values().getOrDefault(Setting.KEEP_PAST, 0L));
-        return new PruneOptions(
-                minAge == null ? MIN_AGE_SECONDS : minAge,
-                keepStates == null ? keepPast : keepStates,
-                dryRun,
-                settings.value(Setting.KEEP_PAST),
-                discardsLost,
-                discardsPast);
+    @Option(
+            order = HelpLayout.RARE,
+            names = {"-f", "--force"},
+            description = "Confirm --discard-past.")
+    private boolean force;
+
+    private PruneOptions options(ArchiveTarget.Opened opened, List<ArchiveStore> own, List<ArchiveStore> pruned)
+            throws FsException, IOException {
+        if (!opened.stores().missing().isEmpty() && !discardsPast) {
+            throw new FsException(
+                    Errno.EIO,
+                    "nothing is removed while a store is away, since its states may need copies in the others",
+                    new Advice("prune again when it is back, or given up with 'scoutfs archive store lose'"));
+        }
+        long keepPast = KeepPast.forPrune(opened.stores().settings(), own);
+        long keep = Math.max(discardsPast ? 0 : keepPast, minAge == null ? 0 : minAge);
+        if (discardsPast && !force && !dryRun) {
+            for (ArchiveStore store : pruned.stream().filter(own::contains).toList()) {
+                String lost = ExpiringPast.describe(
+                        opened.volume(), store, opened.stores().clock(), keep);
+                opened.log().plain(store.location() + " would lose " + (lost.isEmpty() ? "no earlier state" : lost));
+            }
+            throw new FsException(
+                    Errno.EPERM,
+                    "nothing is removed, since --discard-past needs a confirmation",
+                    new Advice("add --force if you mean it. What prune deletes cannot be brought back"));
+        }
+        return new PruneOptions(minAge == null ? MIN_AGE_SECONDS : minAge, keep, dryRun, keepPast, discardsLost);
+    }
+
+    /** Runs a prune, which says what it has deleted even if an error or a signal ends it. */
+    private static Prune.Result run(Prune prune) throws FsException, IOException {
+        Thread hook = new Thread(prune::reportInterruption, "prune-end");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            return prune.run();
+        } catch (FsException | IOException e) {
+            prune.reportInterruption();
+            throw e;
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException _) {
+                // A signal is ending the process, and the hook runs.
+            }
+        }
     }
 
     @Override
     public Integer call() throws FsException, IOException {
         try (Host host = Host.system();
-                ArchiveTarget.Opened opened = target.open(host, false)) {
-            PruneOptions options = options(opened.stores().settings());
-            SettingWarnings.ofPrune(opened.stores().settings(), options.keepStatesSeconds())
-                    .forEach(opened.log()::problem);
-            List<ArchiveStore> stores = opened.stores().all();
-            long problems = opened.stores().missing().size();
-            if (opened.stores().targets(opened.volume()).isEmpty()) {
+                ArchiveTarget.Opened opened = target.open(host, true)) {
+            // The stores that were named are opened first.
+            List<ArchiveStore> all = opened.stores().all();
+            int named = target.stores().places(opened.stores().settings()).size();
+            List<ArchiveStore> stores = named == 0 ? all : all.subList(0, named);
+            List<ArchiveStore> own = new ArrayList<>();
+            for (ArchiveStore store : all) {
+                if (Ownership.isOwner(opened.volume(), store) || Ownership.awaitsAdoption(opened.volume(), store)) {
+                    own.add(store);
+                }
+            }
+            if (stores.stream().noneMatch(opened.stores().targets(opened.volume())::contains)) {
                 Ownership.requireOwner(opened.volume(), stores);
             }
+            PruneOptions options = options(opened, own, stores);
+            long problems = named == 0 ? opened.stores().missing().size() : 0;
             for (ArchiveStore store : stores) {
                 if (Ownership.awaitsAdoption(opened.volume(), store)) {
                     opened.log().problem(Ownership.adoptionText(store));
@@ -119,7 +159,8 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
                     continue;
                 }
                 try {
-                    Prune.Result result = new Prune(opened.volume(), store, host, opened.log(), options).run();
+                    Prune.Result result = run(
+                            new Prune(opened.volume(), store, own, host, opened.log(), options, Inventory.MEMORY_BYTES));
                     opened.log().plain((stores.size() == 1 ? "" : store.location() + ": ") + result.summary(dryRun));
                     problems += result.problems();
                 } catch (IOException e) {

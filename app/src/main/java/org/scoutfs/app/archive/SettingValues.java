@@ -38,14 +38,15 @@ final class SettingValues {
         return bytesPerSecond == 0 ? NONE : ByteSizes.humanSpaced(bytesPerSecond) + "/s";
     }
 
-    /** Formats seconds as a time span that the options accept, such as 1h30m. */
+    /** Formats seconds as a time span that the options accept, such as 1h30min. */
     private static String span(long seconds) {
         long[] units = {86_400, 3600, 60, 1};
+        String[] names = {"d", "h", "min", "s"};
         StringBuilder text = new StringBuilder();
         long left = seconds;
         for (int i = 0; i < units.length; left %= units[i++]) {
             if (left >= units[i]) {
-                text.append(left / units[i]).append("dhms".charAt(i));
+                text.append(left / units[i]).append(names[i]);
             }
         }
         return seconds == 0 ? "0" : text.toString();
@@ -74,7 +75,7 @@ final class SettingValues {
                         "ambiguous span of time: '" + text + "'",
                         "forever to keep the past without a limit, or a time such as 90d");
             }
-            return isOneOf(text, FOREVER) ? TimeSpan.FOREVER : new TimeSpan().convert(text);
+            return isOneOf(text, FOREVER) ? TimeSpan.FOREVER : new TimeSpan.Unambiguous().convert(text);
         }
     }
 
@@ -83,7 +84,7 @@ final class SettingValues {
         public Long convert(String text) {
             return isOneOf(text, NEVER, NONE, "-1")
                     ? Setting.RELEASE_AFTER.defaultValue()
-                    : new TimeSpan().convert(text);
+                    : new TimeSpan.Unambiguous().convert(text);
         }
     }
 

@@ -8,12 +8,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.ioctl.VolumePath;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.ListingCommand;
 import org.scoutfs.cli.output.Output;
 import org.scoutfs.cli.output.Row;
+import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
@@ -31,7 +36,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Time spans are written as 90s, 1h30m, 30d, 6mo or 7y. A number alone counts seconds.",
+            "Time spans are written as 90s, 10min, 12h, 30d, 6mo or 7y.",
             "",
             "Examples:",
             "  scoutfs archive settings -p /mnt/volume",
@@ -50,8 +55,14 @@ final class SettingsCommand extends ListingCommand {
             paramLabel = "TIME",
             converter = SettingValues.Past.class,
             description = "Make prune keep deleted and overwritten files, and earlier states of the catalog, for"
-                    + " this long, or 'forever'. Prune permanently deletes older ones. Default: 1d.")
+                    + " this long, or 'forever'. Prune permanently deletes older ones. Default: forever.")
     private @Nullable Long keepPast;
+
+    @Option(
+            names = {"-f", "--force"},
+            description = "Confirm a --keep-past that gives up some of the past, is shorter than the one that was set,"
+                    + " or is below a day. Without this option, the command only says what would go.")
+    private boolean force;
 
     @Option(
             names = "--min-copies",
@@ -63,8 +74,6 @@ final class SettingsCommand extends ListingCommand {
 
     @Option(names = "--unset", paramLabel = "NAME", split = ",", description = "Reset this setting to its default.")
     private List<String> unset = List.of();
-
-    private List<String> warnings = List.of();
 
     @Override
     protected void list(Output out) throws FsException, IOException {
@@ -92,14 +101,38 @@ final class SettingsCommand extends ListingCommand {
                 VolumeStores stores = new VolumeStores(
                         mount.get(), host, ArchiveTarget.log(commandLine().getCommandSpec()))) {
             if (!given.isEmpty() || !removed.isEmpty()) {
-                ArchiveSettings changed = ArchiveSettings.change(
-                        stores.volume(), host.clock(), present -> change(present, given, removed));
-                // The change is in force now, even if the user does not wait for a store that hangs.
-                warnings.forEach(err()::println);
-                err().flush();
-                stores.publish(changed);
+                PastShortening past = keepPast == null ? PastShortening.NONE : shortening(stores, keepPast);
+                stores.change(present -> {
+                    ArchiveSettings next = change(present, given, removed);
+                    long now = Math.max(host.clock().wallTime().seconds(), past.newestSeconds());
+                    return past.reasons().isEmpty() ? next : KeepPast.confirm(next, now);
+                });
             }
             out.row(new Values(stores.settings()));
+        }
+    }
+
+    /** Says what a keep-past gives up, and throws unless that is nothing or confirmed. */
+    private PastShortening shortening(VolumeStores stores, long seconds) throws FsException, IOException {
+        ArchiveSettings present = stores.settings();
+        if (!force
+                && seconds >= present.value(Setting.KEEP_PAST)
+                && !KeepPast.needsConfirmation(present.with(Setting.KEEP_PAST, seconds))) {
+            // A longer past stops a running prune, so it does not wait for the stores.
+            return PastShortening.NONE;
+        }
+        try (StoreSet opened = stores.open(present)) {
+            PastShortening past = PastShortening.of(stores.volume(), opened, seconds);
+            past.reasons().forEach(err()::println);
+            err().flush();
+            if (!force && !past.reasons().isEmpty()) {
+                throw new FsException(
+                        Errno.EPERM,
+                        "no setting is changed, since a keep-past of " + TimeSpan.inWords(seconds)
+                                + " needs a confirmation",
+                        new Advice("add --force if you mean it. What prune deletes cannot be brought back"));
+            }
+            return past;
         }
     }
 
@@ -120,11 +153,14 @@ final class SettingsCommand extends ListingCommand {
                 next = next.with(setting, off ? null : value);
             }
         }
+        if (removed.contains(Setting.KEEP_PAST) && present.values().containsKey(Setting.KEEP_PAST)) {
+            // This is a decision, which the stores have to keep if the volume goes back to snapshots.
+            next = next.with(Setting.KEEP_PAST, TimeSpan.FOREVER);
+        }
         String problem = PolicyOptions.watermarkProblem(next.values());
         if (!problem.isEmpty()) {
             throw mistake(problem);
         }
-        warnings = SettingWarnings.ofChange(present, next, given.keySet());
         return next;
     }
 

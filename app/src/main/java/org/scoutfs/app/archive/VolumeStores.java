@@ -100,7 +100,7 @@ final class VolumeStores implements AutoCloseable {
     }
 
     /** Writes the settings of the volume to its stores. That may take minutes if a store hangs. */
-    void publish(ArchiveSettings changed) throws FsException, IOException {
+    private void publish(ArchiveSettings changed) throws FsException, IOException {
         try (StoreSet stores = open(path, host, changed, PUBLISH_NANOS)) {
             stores.writeSettings(volume, log);
             stores.missing()

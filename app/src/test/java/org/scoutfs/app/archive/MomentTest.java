@@ -56,7 +56,7 @@ class MomentTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NOW, 0", "3h, 10800", "3m, 180", "1h 30min AGO, 5400", "2 weeks ago, 1209600", "3mo, 7776000"})
+    @CsvSource({"NOW, 0", "3h, 10800", "3min, 180", "1h 30min AGO, 5400", "2 weeks ago, 1209600", "3mo, 7776000"})
     void readsSpansBeforeNow(String text, long seconds) {
         assertThat(Moment.parse(text, NOW)).isEqualTo(new Moment.At(true, seconds));
     }

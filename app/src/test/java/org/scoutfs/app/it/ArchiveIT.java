@@ -82,7 +82,7 @@ class ArchiveIT {
                 phase("verify, prune, verify");
                 assertThat(agent.succeed(RUN_SECONDS, "verify", "--all"))
                         .contains("damaged or missing 0; not archived at their present version 0");
-                assertThat(agent.succeed(RUN_SECONDS, "prune", "--min-age", "0"))
+                assertThat(agent.succeed(RUN_SECONDS, "prune", "--min-age", "0", "--discard-past", "--force"))
                         .contains("removed ");
                 assertThat(agent.succeed(RUN_SECONDS, "verify", "--all")).contains("damaged or missing 0");
             }

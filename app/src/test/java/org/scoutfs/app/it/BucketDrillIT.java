@@ -73,7 +73,7 @@ class BucketDrillIT {
                 agent.succeed(SECONDS, "verify", "--all");
                 release(agent, mount);
                 agent.succeed(SECONDS, "run", "--once");
-                agent.succeed(SECONDS, "prune", "--min-age", "0s");
+                agent.succeed(SECONDS, "prune", "--min-age", "0s", "--discard-past", "--force");
                 agent.succeed(SECONDS, "verify", "--all");
                 restoreBeside(expected);
             }

@@ -48,7 +48,7 @@ class EarlierCartridgesIT {
             scoutfs("tape", "attach", "--store", at("one"));
             requireSums(volume, "one");
             // The restore below reads every file from what this prune leaves.
-            scoutfs("archive", "prune", "-p", mountPoint, "--store", at("one"), "--min-age", "0");
+            scoutfs("archive", "prune", "-p", mountPoint, "-s", at("one"), "--min-age=0", "--discard-past", "-f");
             // The rules name the former paths of the stores.
             scoutfs("archive", "rules", "-p", mountPoint, "--set", "/dev/null");
             Files.writeString(volume.mountPoint().resolve("new"), "new");

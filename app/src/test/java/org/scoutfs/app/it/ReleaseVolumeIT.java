@@ -78,7 +78,7 @@ class ReleaseVolumeIT {
             assertThat(dir.resolve("store/store"))
                     .as("earlier agents can go on")
                     .hasContent(mark);
-            agent.succeed(120, "prune", "--min-age", "0");
+            agent.succeed(120, "prune", "--min-age", "0", "--discard-past", "--force");
             assertThat(agent.succeed(120, "stage", "--all")).doesNotContain("can release");
             try (var _ = ArchiveStore.open(dir.resolve("store"), 1).tryLock()) {
                 assertThat(agent.succeed(120, "stage", "--all"))

@@ -284,7 +284,7 @@ class StoreLifeIT {
     void pruneKeepsAsMuchOfThePastAsTheVolumeSays() throws Exception {
         succeed("prune");
         assertThat(restorePath("deleted")).hasContent("deleted");
-        succeed("settings", "--keep-past", "0");
+        succeed("settings", "--keep-past", "0", "--force");
         succeed("prune");
         assertThat(run("ls", "--at", earlier, "/deleted").exitCode()).isOne();
     }

@@ -43,26 +43,38 @@ class TypedValuesIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        0       | --keep-past=90    | 1m30s | now 90 seconds.*write 90d for days
-        1d      | --keep-past=6m    | 6m    | now 6 minutes.*6mo for months
-        1d      | --keep-past=0     | 0     | now 0 seconds.*write forever
-        7y      | --keep-past=90d   | 90d   | now 90 days, and was 7 years.*--keep-past 2555d
-        forever | --unset=keep-past | 1d    | now 1 day, and was forever.*--keep-past forever
-        90d     | --keep-past=1y    | 365d  | ^$
-        90d     | --release-after=6m | 90d  | release-after is now 6 minutes
+        settings --keep-past=90     | 90d for days
+        settings --keep-past=6m     | 6mo for months
+        settings --release-after=6m | 6mo for months
+        settings --keep=30          | 30d for days
+        prune --min-age=90          | 90d for days
+        prune --keep-states=90d     | --keep-states
+        settings --keep-past=0      | for 0 seconds instead of 7 years
+        settings --keep-past=90d    | for 90 days instead of 7 years
         """)
-    void aShortOrShorterTimeKeepsItsMeaningAndGetsAWarning(String before, String option, String shown, String warning) {
-        succeed("settings", "--keep-past", before);
-        InProcess.Result result = succeed("settings", option);
-        assertThat(result.out()).containsPattern("keep-past: +" + shown + "\\s");
-        assertThat(result.err()).containsPattern(warning);
+    void aDoubtfulOrShorterTimeIsRefused(String command, String why) {
+        succeed("settings", "--keep-past=7y", "--force");
+        InProcess.Result result = run(command);
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.err()).contains(why);
+        assertThat(succeed("settings").out()).containsPattern("keep-past: +2555d");
     }
 
     @Test
-    void pruneWarnsOfAnOptionThatShortensThePast() {
-        succeed("settings", "--keep-past", "Forever");
-        assertThat(succeed("prune").err()).isEmpty();
-        assertThat(succeed("prune", "--keep-states", "90").err()).contains("only 90 seconds", "keep-past is forever");
+    void thePastGoesOnlyWithAConfirmation() throws IOException {
+        succeed("settings", "--unset=keep-past");
+        Path file = Files.writeString(volume.mountPoint().resolve("file"), "contents");
+        succeed("run", "--once");
+        Files.delete(file);
+        succeed("run", "--once");
+
+        assertThat(succeed("prune", "--min-age=0").out()).contains("removed 0 objects");
+        assertThat(run("settings", "--keep-past=0").err()).containsPattern("cold.* loses . states? from .*");
+        InProcess.Result unconfirmed = run("prune", "--min-age=0", "--discard-past");
+        assertThat(unconfirmed.exitCode()).isOne();
+        assertThat(unconfirmed.out()).containsPattern("would lose . states? from");
+        assertThat(succeed("prune", "--min-age=0", "--discard-past", "--force").out())
+                .contains("removed 1 objects");
     }
 
     @Test
@@ -75,7 +87,8 @@ class TypedValuesIT {
                         "85",
                         "%",
                         "--low-water=70%",
-                        "--keep-past=forever",
+                        "--keep-past=Forever",
+                        "--keep=10m",
                         "--release-after=36h")
                 .out();
         assertThat(chosen).contains("85 %", "70 %", "forever", "1d12h");
@@ -122,7 +135,9 @@ class TypedValuesIT {
     void replacedDisksGetTheNameOfTheLostStore() throws IOException {
         assertThat(succeed("store add far", dir + "/far").err()).contains("same file system as the store cold");
         Files.move(dir.resolve("far"), dir.resolve("far.away"));
-        assertThat(succeed("settings", "--keep-past=90").err()).containsSubsequence("90 seconds", "to the store far");
+        assertThat(run("settings", "--keep-past=30d").err()).contains("unknown what the store far");
+        assertThat(run("prune").err()).contains("nothing is removed while a store is away");
+        assertThat(succeed("settings", "--keep-past=30d", "--force").err()).contains("to the store far");
         succeed("store lose far");
         assertThat(succeed("store add far", dir + "/far").out()).contains("now called far-lost");
         assertThat(succeed("store list").out()).containsPattern("far-lost +lost .*\nfar +active");

@@ -86,7 +86,7 @@ while (($(date +%s) == before)); do sleep 0.1; done
 echo 'The intruder has the keys of the hosts.'
 for file in mnt/tree/large mnt/tree/sub/conf*; do echo ransom > "$file"; done
 archive run --once
-archive settings --keep-past 0
+archive settings --keep-past 0 --force
 archive prune --min-age 0
 mc find host/tape/volume1/catalog/segments --exec 'mc cp -q hosts.json {}' > said
 mc cp -q hosts.json host/tape/volume1/store

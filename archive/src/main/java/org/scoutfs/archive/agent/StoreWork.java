@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.History;
@@ -257,6 +258,7 @@ final class StoreWork implements AutoCloseable {
         store.layout().dropCaches();
         String broken;
         try {
+            store.checkOwner();
             exchangeSettings();
             broken = history.begin();
         } catch (IOException | FsException e) {
@@ -278,26 +280,22 @@ final class StoreWork implements AutoCloseable {
         nextKitNanos = clock.nanoTime();
     }
 
-    /**
-     * Gives the store the settings of the volume. A volume that went back to a snapshot first takes the longer past of
-     * the store, before a new history allows prune.
-     */
-    private void exchangeSettings() throws FsException, IOException {
-        store.checkOwner();
-        ArchiveSettings stored = ArchiveSettings.read(store);
-        if (stored.changedSeconds() > ArchiveSettings.read(volume).changedSeconds()) {
-            stored.extendPastOf(volume, clock, log);
-        }
-        copySettings();
-    }
-
     /** Whether the volume's settings have changed since this agent last gave them to the store. Thread-safe. */
     boolean lacksSettings() {
         return copiedSettings != stores.settings().changedSeconds();
     }
 
-    private void copySettings() throws FsException, IOException {
+    /**
+     * Gives the store the settings of the volume. A volume that went back to a snapshot first takes the longer past of
+     * the store.
+     */
+    private void exchangeSettings() throws FsException, IOException {
         long changed = stores.settings().changedSeconds();
+        ArchiveSettings stored = ArchiveSettings.read(store);
+        if (KeepPast.outlasts(stored, ArchiveSettings.read(volume))) {
+            store.checkOwner();
+            stored.extendPastOf(volume, clock, log);
+        }
         ArchiveSettings.copy(volume, store);
         copiedSettings = changed;
     }
@@ -321,7 +319,7 @@ final class StoreWork implements AutoCloseable {
             return 0;
         }
         if (lacksSettings()) {
-            copySettings();
+            exchangeSettings();
             listener.settingsCopied();
         }
         boolean review = clock.nanoTime() - nextReviewNanos >= 0;

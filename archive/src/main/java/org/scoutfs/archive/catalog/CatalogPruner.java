@@ -164,6 +164,11 @@ public final class CatalogPruner {
         removed.addAll(unneeded);
     }
 
+    /** Returns the number of states that {@link #removeStates} has removed or thinned out. */
+    public int removedStates() {
+        return removed.size();
+    }
+
     /** Call it after the loss of the lock. See {@link ExpectedStates#withdrawLateNote}. */
     public void withdrawLateNote() throws IOException {
         expected.withdrawLateNote();
@@ -175,6 +180,11 @@ public final class CatalogPruner {
      */
     public BitSet missing() {
         return missing;
+    }
+
+    /** Returns the states that are too old for {@code keepSeconds}. It reads only listings. */
+    public Set<CatalogState> expired(long keepSeconds) throws IOException {
+        return expired(list(), new TreeSet<>(states.listThinned()), keepSeconds);
     }
 
     /** A thinned state expires when the next whole state is too old, because its files were removed before that. */

@@ -211,9 +211,12 @@ public final class NeedReader {
                 .withTwinsAmong(others);
     }
 
-    /** An inherited state may name the heir's own copies too. The heir has kept these only for its own states. */
+    /**
+     * An inherited state may name the heir's own copies too. Prune, which reads brief needs, keeps these. The heir may
+     * have pruned them before it inherited, so nothing else asks for them.
+     */
     private boolean isOwn(ArchiveRecord record, long writer) {
-        return record.store() == store.id() && (writer == store.id() || resolver.inheritance(writer) == null);
+        return record.store() == store.id() && (brief || writer == store.id() || resolver.inheritance(writer) == null);
     }
 
     /**

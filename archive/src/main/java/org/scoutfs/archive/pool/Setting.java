@@ -1,6 +1,7 @@
 package org.scoutfs.archive.pool;
 
 import java.util.Locale;
+import org.scoutfs.cli.value.TimeSpan;
 
 /**
  * A numeric archive setting that the volume keeps. The command-line option of the same name overrides it for one
@@ -17,8 +18,8 @@ public enum Setting {
     KEEP(600),
     /** The number of seconds for which a file must be unchanged before it is copied. */
     SETTLE(10),
-    /** The number of seconds for which prune keeps the copies of removed or overwritten files. */
-    KEEP_PAST(24 * 3600),
+    /** The number of seconds for which prune keeps removed or overwritten files. See {@link KeepPast}. */
+    KEEP_PAST(TimeSpan.FOREVER),
     /** The number of seconds that writers wait for space while no room is being made. With 0, they do not wait. */
     SPACE_WAIT(60),
     /** The number of lasting copies that a file needs before it is released. */

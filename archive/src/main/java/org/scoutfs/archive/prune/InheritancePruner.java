@@ -35,7 +35,7 @@ record InheritancePruner(
             if (options.discardsLost()) {
                 discardLost(inherited, catalog);
             }
-            if (isExpired(inherited, catalog, now)) {
+            if (isExpired(volume, inherited, catalog, options.keepStatesSeconds(), now)) {
                 expired.add(inherited);
                 continue;
             }
@@ -59,8 +59,9 @@ record InheritancePruner(
     }
 
     /** If the last state is missing, the time of the retirement stands for its age. */
-    private boolean isExpired(Inheritance inherited, Catalog catalog, long now) throws FsException, IOException {
-        long cutOff = now - options.keepStatesSeconds();
+    static boolean isExpired(Volume volume, Inheritance inherited, Catalog catalog, long keepSeconds, long now)
+            throws FsException, IOException {
+        long cutOff = now - keepSeconds;
         if (catalog.expected().lacksLatest()) {
             KnownStore retired = ArchiveSettings.read(volume).store(inherited.retired());
             return retired != null && retired.state() == KnownStore.State.RETIRED && retired.sinceSeconds() <= cutOff;

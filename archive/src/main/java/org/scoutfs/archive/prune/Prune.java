@@ -45,11 +45,11 @@ public final class Prune {
     /** What an administrator can do about states that are missing or damaged. */
     public static final String LOST_STATES_ADVICE =
             "Put lost states back from a copy of the store. Prune removes no contents until they are back, are older"
-                    + " than keep-past (--keep-states), or are given up with 'scoutfs archive prune"
-                    + " --discard-lost-states'";
+                    + " than keep-past, or are given up with 'scoutfs archive prune --discard-lost-states'";
 
     private final Volume volume;
     private final ArchiveStore store;
+    private final List<ArchiveStore> others;
     private final Host host;
     private final PruneOptions options;
     private final long memoryBytes;
@@ -79,12 +79,24 @@ public final class Prune {
         }
     }
 
+    /** Prepares the prune of a volume's only store. */
     public Prune(Volume volume, ArchiveStore store, Host host, AgentLog log, PruneOptions options) {
-        this(volume, store, host, log, options, Inventory.MEMORY_BYTES);
+        this(volume, store, List.of(), host, log, options, Inventory.MEMORY_BYTES);
     }
 
-    /** @param memoryBytes the memory for each sorted set; whatever does not fit goes into temporary files */
-    public Prune(Volume volume, ArchiveStore store, Host host, AgentLog log, PruneOptions options, long memoryBytes) {
+    /**
+     * @param stores the stores of the volume, whose states keep copies in the pruned one too
+     * @param memoryBytes the memory for each sorted set; whatever does not fit goes into temporary files
+     */
+    public Prune(
+            Volume volume,
+            ArchiveStore store,
+            List<ArchiveStore> stores,
+            Host host,
+            AgentLog log,
+            PruneOptions options,
+            long memoryBytes) {
+        this.others = stores.stream().filter(other -> other.id() != store.id()).toList();
         this.volume = volume;
         this.store = store;
         this.host = host;
@@ -115,7 +127,7 @@ public final class Prune {
                 + (options.keepStatesSeconds() < now ? time(now - options.keepStatesSeconds()) : "its beginning"));
         try (PruneLock lock = options.dryRun() ? PruneLock.none(store) : PruneLock.take(store, report)) {
             if (lacksLatestState()) {
-                return report.result(0);
+                return report.result();
             }
             if (options.dryRun()) {
                 // A dry run writes no contents, so it knows less than a probe.
@@ -124,8 +136,17 @@ public final class Prune {
                 room = Room.probe(store);
             }
             return isLastResort() && room != Room.CONTENTS && cannotMakeRoom(lock, now)
-                    ? report.result(0)
+                    ? report.result()
                     : remove(lock, now);
+        }
+    }
+
+    /** Says what a prune that ends early has deleted, if anything. Any thread may call it. */
+    public void reportInterruption() {
+        String removed = report.removedSoFar();
+        if (!removed.isEmpty()) {
+            report.log().problem("the prune of " + store.location() + " has stopped early. It has removed at least "
+                    + removed + "; prune again for the rest");
         }
     }
 
@@ -148,24 +169,21 @@ public final class Prune {
 
     /** Whether this prune keeps less of the past than the volume does, which in a full store is done to get room. */
     private boolean isLastResort() {
-        return options.keepStatesSeconds() < options.settingSeconds()
-                && !options.discardsPast()
-                && sweeper.equals(Sweeper.OBJECTS);
+        return options.keepStatesSeconds() < options.settingSeconds() && sweeper.equals(Sweeper.OBJECTS);
     }
 
     /** Finds out by a silent dry run whether a full store would lose states and might get no room, and reports that. */
     private boolean cannotMakeRoom(PruneLock lock, long now) throws FsException, IOException {
         PrintWriter silent = new PrintWriter(Writer.nullWriter());
-        Prune trial =
-                new Prune(volume, store, host, new AgentLog(silent, silent, false), options.asDryRun(), memoryBytes);
+        Prune trial = new Prune(
+                volume, store, others, host, new AgentLog(silent, silent, false), options.asDryRun(), memoryBytes);
         trial.room = room;
         Result plan = trial.remove(lock, now);
         String why = plan.states == 0 ? "" : room.whyNotMadeBy(plan.bytes, store);
         if (!why.isEmpty()) {
             report.problem("nothing is removed: " + store.location() + " is full, and deleting "
                     + Counted.of(plan.states, "state") + " of its past " + why
-                    + ". Give it more room or quota, let the agent write a new state, and prune again. To delete the"
-                    + " past all the same, add --discard-past");
+                    + ". Give it more room or quota, let the agent write a new state, and prune again");
         }
         return !why.isEmpty();
     }
@@ -189,16 +207,21 @@ public final class Prune {
         return true;
     }
 
-    private CatalogPruner removeStates(long now, PruneLock lock) throws FsException, IOException {
-        CatalogPruner states = catalog.pruner(now, options.dryRun(), (ino, inode) -> {
+    static CatalogPruner pruner(Catalog catalog, ArchiveStore store, long now, boolean dryRun) {
+        return catalog.pruner(now, dryRun, (ino, inode) -> {
             ArchiveRecord record = ArchiveRecord.of(ino, inode, store);
             return record != null && record.covers(inode.item());
         });
+    }
+
+    private CatalogPruner removeStates(long now, PruneLock lock) throws FsException, IOException {
+        CatalogPruner states = pruner(catalog, store, now, options.dryRun());
         try {
             states.removeStates(
                     options.keepStatesSeconds(),
                     options.discardsLost() ? report.discarded(catalog) : null,
                     report::thinned);
+            report.removedStates(states.removedStates());
             if (lock.isTaken()) {
                 lock.check();
             }
@@ -262,7 +285,7 @@ public final class Prune {
         return latest[0];
     }
 
-    private static String time(long seconds) {
+    static String time(long seconds) {
         return TIME.format(Instant.ofEpochSecond(Math.max(0, seconds)).atZone(ZoneId.systemDefault()));
     }
 
@@ -285,13 +308,14 @@ public final class Prune {
         long cutOff = now - Math.max(options.minAgeSeconds(), alone ? 0 : Margins.UNLOCKED_SECONDS);
         try (Survey survey = new Survey(run);
                 Gate gate = new Gate(volume, store, host.clock(), report::problem)) {
-            // The states that stay, own and inherited, say what is needed.
+            // The states that stay, own, inherited and of other stores, say what is needed.
             NeedReader needs = NeedReader.brief(survey.resolver(), host.clock(), survey.inventory()::add);
             LatestState latest = states.forEachKeptInode((state, ino, inode) -> {
                 report.read();
                 needs.readInode(store.id(), state, ino, inode);
             });
             NextState next = new NextState(store, catalog, latest, besideAgent, now);
+            OtherCatalogs.read(run, others, needs);
             if (!new InheritancePruner(volume, store, host.clock(), options, report, this::checkVolume)
                     .run(survey.resolver().inheritances(), needs, now)) {
                 return;
@@ -339,7 +363,7 @@ public final class Prune {
     }
 
     private Result finish(Pruned pruned) throws IOException {
-        Result result = report.result(pruned.states().size());
+        Result result = report.result();
         if (result.states > 0 || pruned.bytes() > 0) {
             report.line((options.dryRun() ? "would remove " : "removed ") + Counted.of(result.states, "state")
                     + " of the catalog, and " + Counted.of(pruned.segments().size(), "segment") + " with "

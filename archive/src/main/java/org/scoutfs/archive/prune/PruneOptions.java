@@ -6,20 +6,14 @@ package org.scoutfs.archive.prune;
  * @param minAgeSeconds objects younger than this stay
  * @param keepStatesSeconds how long states of the catalog stay, with the contents that they need
  * @param dryRun whether to only print what would be done
- * @param settingSeconds the volume's keep-past when these options were chosen; prune stops if that is raised
+ * @param settingSeconds the keep-past that held when these options were chosen; prune stops if that is raised
  * @param discardsLost whether missing and damaged states are given up, with the contents that only they need
- * @param discardsPast whether states within keep-past are removed even from a full store that may get no room by it
  */
 public record PruneOptions(
-        long minAgeSeconds,
-        long keepStatesSeconds,
-        boolean dryRun,
-        long settingSeconds,
-        boolean discardsLost,
-        boolean discardsPast) {
+        long minAgeSeconds, long keepStatesSeconds, boolean dryRun, long settingSeconds, boolean discardsLost) {
     /** Creates options that give no lost state up. */
     public PruneOptions(long minAgeSeconds, long keepStatesSeconds, boolean dryRun, long settingSeconds) {
-        this(minAgeSeconds, keepStatesSeconds, dryRun, settingSeconds, false, false);
+        this(minAgeSeconds, keepStatesSeconds, dryRun, settingSeconds, false);
     }
 
     /** Creates options that hold whatever the volume's settings are. */
@@ -28,6 +22,6 @@ public record PruneOptions(
     }
 
     PruneOptions asDryRun() {
-        return new PruneOptions(minAgeSeconds, keepStatesSeconds, true, settingSeconds, discardsLost, discardsPast);
+        return new PruneOptions(minAgeSeconds, keepStatesSeconds, true, settingSeconds, discardsLost);
     }
 }

@@ -11,7 +11,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 
-/** Counts what a prune does, and prints it. Not thread-safe. */
+/** Counts what a prune does, and prints it. Only {@link #removedSoFar} is thread-safe. */
 public final class Report {
     private final AgentLog log;
     private final JobProgress progress;
@@ -19,6 +19,7 @@ public final class Report {
     private final boolean dryRun;
 
     private long inodes;
+    private int states;
     private long objects;
     private long bytes;
     private long kept;
@@ -70,7 +71,18 @@ public final class Report {
         kept = 0;
     }
 
-    void removed(Deletions.Entry entry) {
+    synchronized void removedStates(int count) {
+        states = count;
+    }
+
+    /** Returns what is known to be deleted, in words; empty if that is nothing. */
+    synchronized String removedSoFar() {
+        return dryRun || states + objects == 0
+                ? ""
+                : Counted.of(states, "state") + " and " + Counted.of(objects, "object") + " with " + bytes + " bytes";
+    }
+
+    synchronized void removed(Deletions.Entry entry) {
         objects += entry.objects();
         bytes += entry.bytes();
         moved += entry.moved();
@@ -81,7 +93,7 @@ public final class Report {
     }
 
     /** Counts copies in a tar file on tape that were noted as obsolete. A repack leaves them out from now on. */
-    public void countObsoleteOnTape(String archive, long copies, long copyBytes) {
+    public synchronized void countObsoleteOnTape(String archive, long copies, long copyBytes) {
         objects += copies;
         bytes += copyBytes;
         if (dryRun && copies > 0) {
@@ -90,7 +102,7 @@ public final class Report {
         }
     }
 
-    Prune.Result result(int states) {
+    Prune.Result result() {
         return new Prune.Result(objects, bytes, states, kept, moved, problems);
     }
 

@@ -16,8 +16,8 @@ public interface Sweeper {
         @Override
         public String remark(ArchiveStore store, Prune.Result result, PruneOptions options) throws IOException {
             return result.objects() == 0 && options.keepStatesSeconds() > 0 && store.isFull()
-                    ? "the store is full, and all its contents are recent or needed; with --min-age 0 and --keep-states"
-                            + " 0 prune gives up the past, and removes the copies of all removed files"
+                    ? "the store is full, and all its contents are recent or needed; with --min-age 0 and"
+                            + " --discard-past prune gives up the past, and removes the copies of all removed files"
                     : "";
         }
     };

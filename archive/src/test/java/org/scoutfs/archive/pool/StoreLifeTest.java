@@ -399,6 +399,7 @@ class StoreLifeTest {
     void aVolumeThatWentBackToASnapshotKeepsTheLongerPastOfItsStore() throws Exception {
         f.run(() -> {
             f.add(A);
+            f.change(settings -> settings.with(Setting.KEEP_PAST, 86_400L));
             String snapshot = v.facts(Volume.ROOT).attribute(FileFacts.ARCHIVE_SETTINGS);
             f.change(settings -> settings.with(Setting.KEEP_PAST, 90 * 86_400L));
             ArchiveSettings.copy(v.volume, f.store(A));

@@ -102,16 +102,16 @@ class FullStoreTest {
     }
 
     @Test
-    void aBucketThatRefusesEvenEmptyObjectsKeepsItsPastUnlessThatIsDiscarded() throws Exception {
+    void aBucketThatRefusesEvenEmptyObjectsKeepsItsPastUnlessKeepPastIsShortened() throws Exception {
         List<String> before = makePast(PruneFixture.LARGE);
         f.storage.remote = true;
         refuseAllWrites();
 
         assertThat(f.prune().problems()).isOne();
-        assertThat(f.output()).contains("deleting 1 state of its past would free 1.0", "--discard-past");
+        assertThat(f.output()).contains("deleting 1 state of its past would free 1.0");
         assertThat(f.names("")).isEqualTo(before);
 
-        PruneOptions discarding = new PruneOptions(0, 0, false, Long.MAX_VALUE, false, true);
+        PruneOptions discarding = f.keepPast(0, 0);
         Prune.Result result = new Prune(f.volume, f.store, f.agent.host, f.agent.log, discarding).run();
         assertThat(result.states()).isOne();
     }
@@ -125,7 +125,7 @@ class FullStoreTest {
         f.storage.remote = true;
         refuseAllWrites();
 
-        PruneOptions ordinary = new PruneOptions(0, PruneFixture.DAY, false, PruneFixture.DAY);
+        PruneOptions ordinary = f.keepPast(0, PruneFixture.DAY);
         Prune.Result result = new Prune(f.volume, f.store, f.agent.host, f.agent.log, ordinary).run();
         assertThat(result.states()).isOne();
     }

@@ -287,7 +287,7 @@ class LateProcessTest {
                 default -> change(settings -> settings.with(Setting.KEEP_PAST, 90 * DAY));
             }
         });
-        Prune prune = new Prune(f.volume, f.store, f.agent.host, f.agent.log, new PruneOptions(DAY, DAY, false, DAY));
+        Prune prune = new Prune(f.volume, f.store, f.agent.host, f.agent.log, f.keepPast(DAY, DAY));
         assertThatThrownBy(prune::run).hasMessageContaining(why);
         assertThat(f.catalog.states()).hasSize(2);
         f.assertNothingIsLost();

@@ -65,7 +65,7 @@ class LostStatesTest {
         f.storage.delete(f.names("catalog/"));
         assertThat(damaged()).isEqualTo(3);
         assertThat(f.store.damage().inos()).containsExactly(DamageNotes.CATALOG, DamageNotes.LOST_STATES);
-        PruneOptions discarding = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true, false);
+        PruneOptions discarding = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true);
         assertThat(new Prune(f.volume, f.store, f.agent.host, f.agent.log, discarding)
                         .run()
                         .objects())
@@ -78,7 +78,7 @@ class LostStatesTest {
     void anAdministratorCanGiveLostStatesUp() throws Exception {
         lose(0);
         f.flipByte(f.names("catalog/states/").getFirst(), 30);
-        PruneOptions options = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true, false);
+        PruneOptions options = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true);
         assertThat(new Prune(f.volume, f.store, f.agent.host, f.agent.log, options)
                         .run()
                         .objects())
@@ -99,7 +99,7 @@ class LostStatesTest {
     void aStateOfALaterFormatIsNotGivenUp() throws Exception {
         Path state = f.path(f.names("catalog/states/").get(1));
         Files.writeString(state, Files.readString(state).replace("state 1", "state 2"));
-        PruneOptions options = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true, false);
+        PruneOptions options = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true);
         assertThat(new Prune(f.volume, f.store, f.agent.host, f.agent.log, options)
                         .run()
                         .problems())

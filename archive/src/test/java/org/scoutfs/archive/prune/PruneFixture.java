@@ -18,6 +18,8 @@ import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
@@ -141,9 +143,15 @@ final class PruneFixture {
         pass(1);
     }
 
+    /** Sets keep-past, and returns the options of an ordinary prune. */
+    PruneOptions keepPast(long minAgeSeconds, long seconds) throws FsException {
+        ArchiveSettings.change(volume, agent.clock, settings -> settings.with(Setting.KEEP_PAST, seconds));
+        return new PruneOptions(minAgeSeconds, seconds, false, seconds);
+    }
+
     Prune.Result run(long minAgeSeconds, long keepSeconds, boolean dryRun) throws FsException, IOException {
         PruneOptions options = new PruneOptions(minAgeSeconds, keepSeconds, dryRun);
-        return new Prune(volume, store, agent.host, agent.log, options, MEMORY_BYTES).run();
+        return new Prune(volume, store, List.of(), agent.host, agent.log, options, MEMORY_BYTES).run();
     }
 
     Prune.Result prune() throws Exception {

@@ -336,7 +336,7 @@ class PruneTest {
         f.pass(2 * DAY);
         assertThat(f.run(0, 0, false).problems()).isOne();
         assertThat(f.catalog.isRebuildRequested()).isTrue();
-        assertThat(f.output()).contains("no contents are removed", "--keep-states");
+        assertThat(f.output()).contains("no contents are removed", "--discard-lost-states");
 
         f.publish(f.read(), null);
         assertThat(f.prune(0, HOUR).problems()).isOne();

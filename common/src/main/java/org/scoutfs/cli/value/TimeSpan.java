@@ -34,6 +34,40 @@ public class TimeSpan implements ITypeConverter<Long> {
         }
     }
 
+    /** For options whose misreading loses or releases something. They take no number without a unit, except 0. */
+    public static final class WithUnit implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            long seconds = new TimeSpan().convert(text);
+            if (seconds > 0 && text.chars().noneMatch(Character::isLetter)) {
+                throw new BadValue(
+                        "span of time without a unit: '" + text + "'",
+                        seconds + "d for days or " + seconds + "s for seconds");
+            }
+            return seconds;
+        }
+    }
+
+    /**
+     * Like {@link WithUnit}, for options where months are plausible. They take {@code m} only beside hours or seconds,
+     * as in {@code 1h30m}.
+     */
+    public static final class Unambiguous implements ITypeConverter<Long> {
+        private static final Pattern MINUTES = Pattern.compile("(\\d+) *m(?![a-zA-Z])");
+        private static final Pattern CLOCK = Pattern.compile("(?i)\\d *[hs]");
+
+        @Override
+        public Long convert(String text) {
+            long seconds = new WithUnit().convert(text);
+            String span = PastedText.withPlainBlanks(text);
+            Matcher minutes = MINUTES.matcher(span);
+            if (seconds > 0 && minutes.find() && !CLOCK.matcher(span).find()) {
+                throw ambiguous(text, minutes.group(1));
+            }
+            return seconds;
+        }
+    }
+
     @Override
     public final Long convert(String text) {
         String span = PastedText.withPlainBlanks(text).strip();
@@ -60,9 +94,7 @@ public class TimeSpan implements ITypeConverter<Long> {
         for (Matcher part = PART.matcher(span); part.find(); end = part.end()) {
             String count = part.group(1);
             if (part.group(2).equals("M")) {
-                throw new BadValue(
-                        "ambiguous span of time: '" + text + "'",
-                        count + "mo for months or " + count + "min for minutes");
+                throw ambiguous(text, count);
             }
             seconds = seconds.add(new BigInteger(count).multiply(BigInteger.valueOf(unit(part.group(2), text))));
         }
@@ -85,9 +117,14 @@ public class TimeSpan implements ITypeConverter<Long> {
         };
     }
 
+    private static BadValue ambiguous(String text, String count) {
+        return new BadValue(
+                "ambiguous span of time: '" + text + "'", count + "mo for months or " + count + "min for minutes");
+    }
+
     private static BadValue invalid(String text) {
         return new BadValue(
                 "invalid span of time: '" + text + "'",
-                "whole numbers with s, m, h, d, w, mo or y, such as 90s, 1h30m, 2w or 3mo");
+                "whole numbers with s, min, h, d, w, mo or y, such as 90s, 1h30m, 2w or 3mo");
     }
 }

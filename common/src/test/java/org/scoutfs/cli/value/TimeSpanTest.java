@@ -40,6 +40,27 @@ class TimeSpanTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        90        | 90d for days or 90s for seconds
+        6m        | 6mo for months or 6min for minutes
+        6 m       | 6mo for months or 6min for minutes
+        1y6m      | 6mo for months or 6min for minutes
+        2 years 6m | 6mo for months or 6min for minutes
+        """)
+    void refusesWhatCanBeMisread(String text, String expected) {
+        assertThatExceptionOfType(BadValue.class)
+                .isThrownBy(() -> new TimeSpan.Unambiguous().convert(text))
+                .extracting(BadValue::expected)
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "90s, 90", "6min, 360", "1h30m, 5400", "1m30s, 90", "1mo, 2592000"})
+    void takesWhatCannotBeMisread(String text, long seconds) {
+        assertThat(new TimeSpan.Unambiguous().convert(text)).isEqualTo(seconds);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"3M", "3 M", "1y3M"})
     void doesNotTakeMonthsForMinutes(String text) {
         assertThatExceptionOfType(BadValue.class)

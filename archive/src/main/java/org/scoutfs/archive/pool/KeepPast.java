@@ -1,0 +1,101 @@
+package org.scoutfs.archive.pool;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
+
+/**
+ * Decides which keep-past holds. A volume that went back to snapshots may have a shorter one than its stores, and an
+ * earlier release took {@code 90} for seconds. So the settings note when a value was last confirmed, and which. A
+ * store's longer value holds unless that was after the store got it.
+ */
+public final class KeepPast {
+    /** A shorter time than this was probably mistyped, and holds only once it is confirmed. */
+    public static final long PLAUSIBLE_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+    // These lines of the settings are no Setting, because nobody sets them. Earlier releases write them back.
+    private static final String CONFIRMED_AT = "keep-past-confirmed-at";
+    private static final String CONFIRMED = "keep-past-confirmed";
+
+    private KeepPast() {}
+
+    /**
+     * Returns the settings with their keep-past confirmed.
+     *
+     * @param nowSeconds the Unix time; the confirmation overrules the stores whose settings are no newer
+     */
+    public static ArchiveSettings confirm(ArchiveSettings settings, long nowSeconds) {
+        long seconds = Math.max(nowSeconds, settings.changedSeconds());
+        Map<String, String> lines = new HashMap<>(settings.unknown().lines());
+        lines.put(CONFIRMED_AT, Long.toString(seconds));
+        lines.put(CONFIRMED, Long.toString(settings.value(Setting.KEEP_PAST)));
+        return new ArchiveSettings(
+                settings.stores(),
+                settings.values(),
+                seconds,
+                settings.wantedStores(),
+                new ArchiveSettings.Unknown(lines, settings.unknown().words()));
+    }
+
+    /** Returns whether keep-past is below a day and nobody has confirmed that, so that prune refuses to run. */
+    public static boolean needsConfirmation(ArchiveSettings settings) {
+        long seconds = settings.value(Setting.KEEP_PAST);
+        return seconds < PLAUSIBLE_SECONDS && seconds != line(settings, CONFIRMED);
+    }
+
+    /** Returns the keep-past that somebody has set; 0 if it is unset, which is no decision. */
+    public static long decided(ArchiveSettings settings) {
+        return settings.values().getOrDefault(Setting.KEEP_PAST, 0L);
+    }
+
+    /** Returns whether a store has a longer keep-past than its volume, and nobody has confirmed the shorter one. */
+    public static boolean outlasts(ArchiveSettings ofStore, ArchiveSettings ofVolume) {
+        return decided(ofStore) > ofVolume.value(Setting.KEEP_PAST)
+                && ofStore.changedSeconds() > line(ofVolume, CONFIRMED_AT);
+    }
+
+    /** Throws if the settings of a volume must not replace those of a store, whose keep-past outlasts them. */
+    static void requireReplaceable(ArchiveSettings ofStore, ArchiveSettings ofVolume) throws IOException {
+        if (outlasts(ofStore, ofVolume)) {
+            throw new IOException("it has a keep-past of " + TimeSpan.inWords(decided(ofStore))
+                    + ", which the volume takes over unless you confirm a shorter one with 'scoutfs archive settings"
+                    + " --keep-past TIME --force'");
+        }
+    }
+
+    /**
+     * Returns for how long prune has to keep the past: the longest time that holds in the volume or in a store.
+     *
+     * @throws FsException if keep-past {@linkplain #needsConfirmation needs a confirmation}
+     */
+    public static long forPrune(ArchiveSettings ofVolume, List<ArchiveStore> stores) throws FsException, IOException {
+        long seconds = ofVolume.value(Setting.KEEP_PAST);
+        if (needsConfirmation(ofVolume)) {
+            throw new FsException(
+                    Errno.EPERM,
+                    "nothing is removed: keep-past is only " + TimeSpan.inWords(seconds) + ", which may be a mistake",
+                    new Advice("set the time that you mean, as with 'scoutfs archive settings --keep-past 90d', or"
+                            + " confirm this one with '--keep-past " + seconds + "s --force'"));
+        }
+        for (ArchiveStore store : stores) {
+            ArchiveSettings ofStore = ArchiveSettings.read(store);
+            if (outlasts(ofStore, ofVolume)) {
+                seconds = Math.max(seconds, decided(ofStore));
+            }
+        }
+        return seconds;
+    }
+
+    /** Returns -1 if the line is missing or no number. */
+    private static long line(ArchiveSettings settings, String name) {
+        String text = settings.unknown().lines().getOrDefault(name, "");
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
+    }
+}

@@ -41,6 +41,7 @@ public final class KeepPast {
                 settings.values(),
                 seconds,
                 settings.wantedStores(),
+                settings.minCopies(),
                 new ArchiveSettings.Unknown(lines, settings.unknown().words()));
     }
 

@@ -68,6 +68,7 @@ class PastOfAllStoresTest {
             f.awaitState(A);
             v.create("/other", 0);
             v.move("/other", "/scan");
+            v.vfs.forget(file, 1);
             f.awaitState(A);
             f.awaitState(B);
             v.stop();

@@ -45,8 +45,8 @@ final class PastCopy {
     }
 
     /**
-     * Copies all states that the destination lacks, each after its segments. Reads them back, and returns how many sound
-     * states the destination has afterwards.
+     * Copies all states that the destination lacks, each after its segments. Reads them back, and returns how many
+     * sound states the destination has afterwards.
      */
     int copy(ObjectStorage from, ObjectStorage to) throws FsException, IOException {
         Catalog source = new Catalog(from, clock);

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.SimulatedStore.Fault;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.format.IndexMark;
 
 /** The end of a seed with movers: they share a backlog, in a known time (docs/dev/simulation.md#with-movers). */
@@ -221,6 +223,15 @@ final class MoverCalm {
         // The index has to show all files.
         life.advance(SECONDS.toNanos(11));
         world.batches.given.clear();
+        Set<ArchiveRecord> inStates = new HashSet<>();
+        for (CatalogState state : store.catalog().states()) {
+            for (FileFacts file : damaged) {
+                CatalogInode inode = store.catalog().lookup(state).inode(file.ino());
+                if (inode != null) {
+                    inStates.addAll(ArchiveRecord.all(file.ino(), inode).keySet());
+                }
+            }
+        }
         long[] found = {-1};
         long deadline = deadline();
         ProcessLife command = life.commands.verify(store, false, count -> found[0] = count);
@@ -235,8 +246,14 @@ final class MoverCalm {
         long dropped = damaged.stream()
                 .filter(file -> !recorded.containsAll(ArchiveRecord.copies(file)))
                 .count();
+        // If no state names it, nothing needs it any more, and a verification that comes later rightly passes it by.
+        long needed = damaged.stream()
+                .filter(file -> !store.hasLostObjectOf(file.ino())
+                        || recorded.contains(ArchiveRecord.of(file, store.direct()))
+                        || inStates.contains(ArchiveRecord.of(file, store.direct())))
+                .count();
         world.require(
-                found[0] >= damaged.size() && (storeFailed || found[0] <= damaged.size() + dropped)
+                found[0] >= needed && (storeFailed || found[0] <= damaged.size() + dropped)
                         || faulty && found[0] < 0,
                 "verify finds %d of %d damaged copies",
                 found[0],

@@ -267,17 +267,20 @@ public final class History {
     private StorePosition checkRecords(StoreHistory stored, StorePosition from) throws FsException, IOException {
         Matcher token = TOKEN.matcher(stored.token());
         boolean dated = token.matches();
-        Set<Long> lost = new RecordCheck(volume, store)
-                .checkSince(
-                        dated && volume.indexes() != null
-                                ? Long.parseLong(token.group(1))
-                                : stored.position().seq(),
-                        dated ? Long.parseLong(token.group(2)) - SKEW_SECONDS : 0,
-                        stored.position().again(),
-                        host.threads());
+        RecordCheck check = new RecordCheck(volume, store);
+        Set<Long> lost = check.checkSince(
+                dated && volume.indexes() != null
+                        ? Long.parseLong(token.group(1))
+                        : stored.position().seq(),
+                dated ? Long.parseLong(token.group(2)) - SKEW_SECONDS : 0,
+                stored.position().again(),
+                host.threads());
         dropped = lost.size();
+        // The archiver tries the unreadable files again, and reports those that still fail.
+        lost.addAll(check.unreadable());
+        boolean many = lost.size() > MAX_DROPPED;
         lost.addAll(from.again());
-        return dropped > MAX_DROPPED ? StorePosition.START : from.with(new TreeSet<>(lost), from.skipped());
+        return many ? StorePosition.START : from.with(new TreeSet<>(lost), from.skipped());
     }
 
     /** Returns for how many files the last {@link #begin} found that the copy in their record was missing. */
@@ -330,13 +333,10 @@ public final class History {
     private StoreHistory requireConfirmed() throws IOException {
         StoreHistory present = confirmed;
         if (present == null) {
-            throw overtaken();
+            throw new IOException("this agent has lost track of " + store.location()
+                    + ", as happens after an outage; it checks the store before it archives again");
         }
         return present;
-    }
-
-    private IOException overtaken() {
-        return new IOException("another agent has archived into " + store.location() + " meanwhile");
     }
 
     /** Returns the number of the first state of the current history. Lower numbers belong to earlier histories. */
@@ -448,7 +448,7 @@ public final class History {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             store.checkLocks();
             if (!root.replaceRecord(new RecordChange(Volume.ROOT, attribute(store), former, tokens))) {
-                throw overtaken();
+                throw new IOException("another agent has archived into " + store.location() + " meanwhile");
             }
             HeaderKeeper.remember(root, store);
         }

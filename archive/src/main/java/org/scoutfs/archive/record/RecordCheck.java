@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class RecordCheck {
     private final Volume volume;
     private final ArchiveStore store;
     private final ListedCopies listed;
+    private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
 
     public RecordCheck(Volume volume, ArchiveStore store) {
         this.volume = volume;
@@ -86,6 +88,11 @@ public final class RecordCheck {
         }
     }
 
+    /** Returns the files that {@link #checkSince} has skipped, because their facts could not be read. */
+    Set<Long> unreadable() {
+        return unreadable;
+    }
+
     private static void discard(Future<List<FileFacts>> facts) {
         try {
             List<FileFacts> _ = await(facts);
@@ -95,8 +102,9 @@ public final class RecordCheck {
     }
 
     /** The mount reads a full batch while the one before is checked. */
-    private static Future<List<FileFacts>> startReading(VolumeIndexes indexes, List<Long> inos, HostThreads threads) {
-        FutureTask<List<FileFacts>> facts = new FutureTask<>(() -> indexes.facts(inos, false, (_, _) -> {}));
+    private Future<List<FileFacts>> startReading(VolumeIndexes indexes, List<Long> inos, HostThreads threads) {
+        FutureTask<List<FileFacts>> facts =
+                new FutureTask<>(() -> indexes.facts(inos, false, (ino, _) -> unreadable.add(ino)));
         if (inos.size() < BATCH) {
             facts.run();
         } else {

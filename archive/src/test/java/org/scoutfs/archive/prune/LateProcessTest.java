@@ -386,4 +386,12 @@ class LateProcessTest {
             });
         }
     }
+
+    @Test
+    void anAgentThatHasLostItsHistoryDoesNotBlameAnother() throws Exception {
+        History history = new History(f.volume, f.store, f.agent.host);
+        history.begin();
+        history.end();
+        assertThatThrownBy(history::confirm).hasMessageContaining("this agent has lost track of");
+    }
 }

@@ -272,7 +272,7 @@ final class ProcessLife {
                 || world.hasOtherCopy && message.contains("lacks what was last written")
                 || hasMetOwnView && message.matches("(?s).*(was mounted again|is not mounted there).*")
                 || frozenNanos != Long.MAX_VALUE
-                        && message.matches("(?s).*(may have taken over|another agent has archived).*")
+                        && message.matches("(?s).*(may have taken over|another agent has archived|lost track of).*")
                 || world.lost.stream().anyMatch(store -> message.contains(store.toString()))
                 || hasMetHang && message.matches("(?s).*(has not answered|does not answer).*")
                 || hasMetDriveFault && message.contains("cannot write to the tapes");

@@ -53,6 +53,8 @@ public final class CopyReader implements PartSource, AutoCloseable {
     /** The copy that the last part came from. */
     private @Nullable Copy last;
 
+    private @Nullable DamagedObjectException lastDamage;
+
     /**
      * A copy that is being read, with its open object and its buffer. If the reader stops waiting for a slow call, that
      * call owns the source from then on.
@@ -180,6 +182,11 @@ public final class CopyReader implements PartSource, AutoCloseable {
     /** Returns the copy that the last part came from; null before the first. */
     public @Nullable Copy last() {
         return last;
+    }
+
+    /** Returns the damage that was met last, even if another copy was sound; null if there was none. */
+    public @Nullable DamagedObjectException lastDamage() {
+        return lastDamage;
     }
 
     @Override
@@ -341,7 +348,10 @@ public final class CopyReader implements PartSource, AutoCloseable {
     private void failed(Source source, IOException why, Map<Copy, IOException> failures) {
         failures.put(source.copy, why);
         switch (why) {
-            case DamagedObjectException damaged -> damage.accept(source.copy, damaged);
+            case DamagedObjectException damaged -> {
+                lastDamage = damaged;
+                damage.accept(source.copy, damaged);
+            }
             case UnloadedException _, UnreadableObjectException _ ->
                 health(source).recordSlow();
             case ObjectException _ -> {}

@@ -267,7 +267,7 @@ public final class BulkStage implements AutoCloseable {
             }
             case RecallResult.Cold(String objects) -> run.addCold(objects, List.of(file.ino));
             case RecallResult.Failed failed -> run.fail(file.ino, file.path, failed.why());
-            case RecallResult.Later(IOException down) when !(down instanceof ObjectException) -> throw down;
+            case RecallResult.Later(IOException down, boolean _) when !(down instanceof ObjectException) -> throw down;
             default -> {
                 return run.run(file.ino, file.path);
             }

@@ -216,7 +216,7 @@ public final class ProgramRecalls {
         if (result instanceof RecallResult.Later later) {
             Pressure pressure = staging.context().pressure();
             String problem = later.problem();
-            if (problem != null && !(later.lacksRoom() && pressure.expectsRoom())) {
+            if (problem != null && (later.lacksMetadata() || !(later.lacksRoom() && pressure.expectsRoom()))) {
                 reportPostponed(ino, problem);
             }
             if (later.lacksRoom() && pressure.hasTimedOut()) {
@@ -261,7 +261,7 @@ public final class ProgramRecalls {
             }
             waitsForCold(ino);
         } catch (IOException e) {
-            log.troubles().report(ArchiveTrouble.LOST, ino, volume.name(ino) + ": " + Reason.of(e));
+            staging.lost.report(ino, Reason.of(e));
             fail(ino, Reason.of(e));
         }
     }

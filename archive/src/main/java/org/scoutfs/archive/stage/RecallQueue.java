@@ -43,6 +43,7 @@ import org.scoutfs.error.FsException;
 public final class RecallQueue {
     private static final long PROGRAM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MAX_METADATA_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -67,6 +68,9 @@ public final class RecallQueue {
 
     /** The short pauses of files that programs wait for, and for which room is being made. */
     private final Backoff<Long> lackingRoom;
+
+    /** The growing pauses of files for which the metadata device has no room. Each try fetches their contents. */
+    private final Backoff<Long> lackingMetadata;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -154,6 +158,7 @@ public final class RecallQueue {
         this.capacity = capacity;
         this.loading = loading;
         this.lackingRoom = new Backoff<>(staging.clock, ROOM_RETRY_NANOS, ROOM_RETRY_NANOS);
+        this.lackingMetadata = new Backoff<>(staging.clock, FIRST_RETRY_NANOS, MAX_METADATA_RETRY_NANOS);
         this.retries = Map.of(
                 Priority.PROGRAM,
                 new Backoff<>(staging.clock, PROGRAM_RETRY_NANOS, PROGRAM_RETRY_NANOS),
@@ -190,6 +195,7 @@ public final class RecallQueue {
         return !loading.has(ino, awaited)
                 && !contains(ino)
                 && !lackingRoom.isPaused(ino)
+                && !lackingMetadata.isPaused(ino)
                 && !retries(Priority.REQUEST).isPaused(ino);
     }
 
@@ -211,6 +217,7 @@ public final class RecallQueue {
         }
         return job == null
                 && !lackingRoom.isPaused(ino)
+                && !lackingMetadata.isPaused(ino)
                 && !retries(Priority.PROGRAM).isPaused(ino);
     }
 
@@ -523,6 +530,7 @@ public final class RecallQueue {
     private void end(Queued queued, List<OfflineFile> files, RecallResult result) {
         for (OfflineFile file : files) {
             switch (result) {
+                case RecallResult.Later later when later.lacksMetadata() -> lackingMetadata.failed(file.ino());
                 case RecallResult.Later later
                 when later.lacksRoom() && awaitsRoom(queued, file) -> lackingRoom.failed(file.ino());
                 case RecallResult.Cold _, RecallResult.Unloaded _, RecallResult.Later _ ->

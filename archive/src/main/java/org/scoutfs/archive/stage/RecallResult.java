@@ -40,8 +40,14 @@ public sealed interface RecallResult {
      *
      * @param why the failure; null if the file was not tried, for example because its store has just failed for another
      *     file
+     * @param lacksMetadata whether the volume had no space although its data device has room, so that releases will not
+     *     help
      */
-    record Later(@Nullable Exception why) implements RecallResult {
+    record Later(@Nullable Exception why, boolean lacksMetadata) implements RecallResult {
+        public Later(@Nullable Exception why) {
+            this(why, false);
+        }
+
         /** Whether the file failed because the volume has no space for it. */
         public boolean lacksRoom() {
             return why instanceof FsException e && e.errno() == Errno.ENOSPC;
@@ -51,6 +57,10 @@ public sealed interface RecallResult {
         public @Nullable String problem() {
             return switch (why) {
                 case null -> null;
+                case FsException _
+                when lacksMetadata ->
+                    "the volume has no space for it although the data device has room: see in 'scoutfs status' whether"
+                            + " the metadata device is full";
                 case FsException e
                 when e.errno() == Errno.ENOSPC || e.errno() == Errno.EDQUOT ->
                     "the volume has no space for it: " + Failures.reason(e);

@@ -105,7 +105,7 @@ public final class Recaller {
         }
     }
 
-    private RecallResult done(StageJob job) {
+    private RecallResult done(StageJob job) throws FsException {
         String damage = job.damage();
         if (damage != null) {
             return lost(job.ino(), damage, true);
@@ -114,8 +114,8 @@ public final class Recaller {
         return new RecallResult.Staged();
     }
 
-    private RecallResult lost(long ino, String why, boolean inPart) {
-        staging.log.troubles().report(ArchiveTrouble.LOST, ino, volume.name(ino) + ": " + why);
+    private RecallResult lost(long ino, String why, boolean inPart) throws FsException {
+        staging.lost.report(ino, why);
         return new RecallResult.Failed(FailureMark.LOST, why, inPart);
     }
 
@@ -131,6 +131,9 @@ public final class Recaller {
             return new RecallResult.Changed();
         }
         if (e.errno() == Errno.ENOSPC && job.isAwaited()) {
+            if (staging.space.isAmple(ArchiveStore.PART_BYTES)) {
+                return new RecallResult.Later(e, true);
+            }
             // Demand room, because the blocks that count as free may be held by other mounts.
             staging.space.demand(ArchiveStore.PART_BYTES, StageSpace.Claim.AWAITED);
         }

@@ -166,6 +166,7 @@ public final class RequestedRecalls {
      */
     public boolean round() throws FsException, InterruptedException {
         draining = false;
+        staging.lost.review();
         return serve();
     }
 

@@ -1,5 +1,6 @@
 package org.scoutfs.archive.stage;
 
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,23 +10,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.pool.Copy;
+import org.scoutfs.archive.pool.CopyAccess;
+import org.scoutfs.archive.pool.CopyReader;
+import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
 
 /**
  * Stages small files that are neighbours in a pack with one request to the store and one call to the mount. This
- * optimization is about thirty times as fast as a {@link StageJob} for each file ({@code bench/run recall}). It reports
- * no errors and orders no restores: a file that stays offline gets a job, which reports the reason. Thread-safe.
+ * optimization is about thirty times as fast as a {@link StageJob} for each file ({@code bench/run recall}). It fails
+ * no file and orders no restores: a file that stays offline gets a job, which reports the reason. Thread-safe.
  */
 public final class SmallStaging {
     /** The maximum number of files in one call to the mount. */
@@ -84,14 +94,52 @@ public final class SmallStaging {
         batch.forEach(file -> copies.put(file.ino(), file.copies()));
         long seconds = staging.clock.wallTime().seconds();
         Set<Long> done = new HashSet<>();
-        staging.stores()
-                .readSmall(
-                        copies,
-                        read -> done.addAll(stage(
-                                batch,
-                                read.byLocation(),
-                                copy -> copy.store().staged().add(copy.location(), 0, seconds))));
-        return batch.stream().filter(file -> !done.contains(file.ino())).toList();
+        Set<Long> fetched = new HashSet<>();
+        AtomicBoolean answered = new AtomicBoolean();
+        staging.stores().readSmall(copies, read -> {
+            answered.set(true);
+            done.addAll(stage(batch, read.byLocation(), copy -> {
+                fetched.add(copy.location().name().ino());
+                copy.store().staged().add(copy.location(), 0, seconds);
+            }));
+        });
+        List<OfflineFile> left = batch.stream().filter(file -> !done.contains(file.ino())).toList();
+        for (OfflineFile file : left) {
+            if (answered.get() && file.copies().size() > 1 && !fetched.contains(file.ino())) {
+                noteDamage(file);
+            }
+        }
+        return left;
+    }
+
+    /**
+     * Finds the damaged copy of a file that a store's answer has left out. The file's job may begin with another store,
+     * and would then never meet it.
+     */
+    private void noteDamage(OfflineFile file) throws FsException {
+        StoreSet stores = staging.stores();
+        List<DamagedObjectException> found = new ArrayList<>();
+        boolean hasSound = false;
+        for (FileFacts facts : staging.files().facts(List.of(file.ino()), (_, _) -> {})) {
+            for (ArchiveStore store : file.stores(stores)) {
+                ArchiveRecord record = FileStatus.seenByUser(facts).current(store);
+                if (record == null || stores.isDown(store) || store.layout().needsDrives()) {
+                    continue;
+                }
+                // Opening a small copy reads it.
+                try (CopyReader _ = stores.read(List.of(new Copy(store, record.location())), CopyAccess.CHECK)) {
+                    hasSound = true;
+                } catch (DamagedObjectException e) {
+                    DamagedCopies.note(staging.volume, store, record, e);
+                    found.add(e);
+                } catch (IOException e) {
+                    // The file's job reports why it cannot be read.
+                }
+            }
+        }
+        if (hasSound && !found.isEmpty()) {
+            staging.logFallback(file.ino(), found.getFirst());
+        }
     }
 
     /**

@@ -112,6 +112,7 @@ final class StageJob {
     private @Nullable Copy marked;
 
     private int rounds;
+    private boolean fallbackLogged;
     private @Nullable String damage;
 
     /**
@@ -419,6 +420,11 @@ final class StageJob {
             return;
         }
         Copy from = Objects.requireNonNull(source.last());
+        DamagedObjectException avoided = source.lastDamage();
+        if (avoided != null && damage == null && !fallbackLogged) {
+            fallbackLogged = true;
+            staging.logFallback(ino, avoided);
+        }
         if (!from.equals(marked) && from.location().name().ino() == ino) {
             staging.markRecalled(List.of(from));
             marked = from;

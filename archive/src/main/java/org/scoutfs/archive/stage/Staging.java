@@ -11,18 +11,22 @@ import org.scoutfs.archive.files.RecallMark;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
+import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 
@@ -39,6 +43,7 @@ public final class Staging {
     final SmallStaging small;
     final LoadRequests loadRequests;
     final PlannedMarks marks;
+    final LostFiles lost;
     final CopyAccess access;
 
     private final ArchiveContext context;
@@ -69,6 +74,7 @@ public final class Staging {
         this.onlineReads = new OnlineReads(volume);
         this.access = CopyAccess.RECALL;
         this.small = new SmallStaging(this);
+        this.lost = new LostFiles(this);
     }
 
     /**
@@ -90,6 +96,7 @@ public final class Staging {
         this.space = others.space;
         this.loadRequests = others.loadRequests;
         this.marks = others.marks;
+        this.lost = others.lost;
         this.onlineReads = others.onlineReads;
         this.access = access;
         this.small = new SmallStaging(this);
@@ -163,6 +170,11 @@ public final class Staging {
         return sources;
     }
 
+    /** Opens a reader for the given contents of a file, from all stores that are not down. */
+    public CopyReader openAll(long ino, VolumeFile file, OfflineContents contents) throws IOException, FsException {
+        return sources.open(ino, file, contents, CopyAccess.BACKGROUND);
+    }
+
     /**
      * Sets a stage request, so that the agent with the drives stages the file.
      *
@@ -189,6 +201,11 @@ public final class Staging {
         change(inos.stream()
                 .map(ino -> AttributeChange.add(ino, new IndexMark(IndexMark.Kind.RELEASE, 0, IndexMark.FOR_COPY)))
                 .toList());
+    }
+
+    void logFallback(long ino, DamagedObjectException damage) {
+        log.problem("a copy of " + volume.name(ino) + " is damaged, so another store is used; 'scoutfs archive verify"
+                + " --repair' replaces it: " + Reason.of(damage));
     }
 
     /** Notes from which copies files are staged. With one store, that makes no difference to their next release. */

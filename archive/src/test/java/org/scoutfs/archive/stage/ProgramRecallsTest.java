@@ -10,16 +10,20 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.space.SpaceMarks;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Errno;
+import org.scoutfs.format.SpaceOffer;
 
 /** Who waits gets what was archived, or an error when that is lost, or goes on waiting. */
 class ProgramRecallsTest {
@@ -312,5 +316,27 @@ class ProgramRecallsTest {
         f.stager().serve();
         assertThat(f.volume.stagedOffsets).containsExactly(0L, (long) PART, 2L * PART, 3L * PART, 4L * PART, 5L * PART);
         assertThat(f.volume.inode(ino).bytes).isEqualTo(contents);
+    }
+
+    @Test
+    void withAFullMetadataDeviceAFileIsNamedAndFetchedLessAndLessOften() throws Exception {
+        long ino = f.released(bytes(1, 5000));
+        f.volume.somebodyReads(ino, 0);
+        f.volume.stageFails = Errno.ENOSPC;
+        Staging staging = f.staging();
+        staging.context().pressure().update(new SpaceMarks.View(new SpaceOffer(60, 1, 1, true, ""), List.of()));
+        ProgramRecalls stager = new ProgramRecalls(TestContexts.queue(staging), true);
+        AtomicInteger tries = new AtomicInteger();
+        f.volume.meanwhile = (call, _) -> tries.addAndGet(call == FakeVolume.Call.STAGE ? 1 : 0);
+        for (int second = 0; second < 60; second++) {
+            stager.serve();
+            f.clock.pass(1);
+        }
+        assertThat(tries).hasValue(6);
+        assertThat(f.lines.toString()).contains("staging of " + f.volume.name(ino), "metadata device");
+        f.volume.stageFails = null;
+        f.clock.pass(60);
+        stager.serve();
+        assertThat(f.volume.waiting).isEmpty();
     }
 }

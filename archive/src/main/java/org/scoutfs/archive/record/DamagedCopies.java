@@ -46,6 +46,11 @@ public final class DamagedCopies {
         return markValue(record).equals(file.attribute(markName(record.store())));
     }
 
+    /** Whether the file has a mark of damage for a store, be it for its present copy or for a former one. */
+    public static boolean hasMark(FileFacts file, ArchiveStore store) {
+        return file.attribute(markName(store.id())) != null;
+    }
+
     /**
      * Notes a record's copy as damaged, if the failure shows that it is. Does nothing for a store that is only lent to
      * the volume, or if the file has another copy by now, whose note must stay.

@@ -31,6 +31,9 @@ public final class DamageNotes {
     /** The number used for the note that no list has some inherited copies. */
     public static final long LOST_LISTS = Long.MAX_VALUE - 1;
 
+    /** The number used for the note that a verification has yet to check the earlier copies of many files. */
+    public static final long UNCHECKED = Long.MAX_VALUE - 2;
+
     /** The most notes that one process writes. A lost disk would otherwise cause millions. */
     public static final int MAX_NOTES = 1000;
 
@@ -58,15 +61,23 @@ public final class DamageNotes {
 
     /** Writes a note. Does nothing if the store cannot be written, because the caller reports the damage anyway. */
     public void add(Note note) {
-        if (written.size() >= MAX_NOTES || note.equals(last)) {
-            return;
-        }
         try {
-            replace(note);
-            written.add(note.ino);
+            if (!isFull() && !(note.equals(last) && get(note.ino) != null)) {
+                replace(note);
+                written.add(note.ino);
+            }
         } catch (IOException e) {
             // The caller reports the damage anyway.
         }
+    }
+
+    /** Whether this process has written the most notes. Those that another process has removed do not count. */
+    private boolean isFull() throws IOException {
+        Long one = written.size() < MAX_NOTES ? null : written.stream().findAny().orElse(null);
+        if (one != null && get(one) == null) {
+            written.retainAll(inos());
+        }
+        return written.size() >= MAX_NOTES;
     }
 
     /** Writes a note in place of an existing one. The limit on their number does not apply. */
@@ -76,7 +87,7 @@ public final class DamageNotes {
     }
 
     public static boolean isOfFile(long number) {
-        return number != CATALOG && number != DISAGREEMENT && number < LOST_LISTS;
+        return number != CATALOG && number != DISAGREEMENT && number < UNCHECKED;
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.scoutfs.archive.copy.StoreWriter;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.movers.Batch;
@@ -35,9 +36,9 @@ public final class BatchReads {
      * Describes the copies to verify to the queue that shares them with other hosts.
      *
      * @param shared whether the agents of other hosts can read this store
-     * @param noted the files for which the store has damage notes
+     * @param hadDamage whether a file has a note or a mark of damage
      */
-    record Items(boolean shared, Set<Long> noted) implements SharedQueue.Items<CurrentCopy> {
+    record Items(boolean shared, LongPredicate hadDamage) implements SharedQueue.Items<CurrentCopy> {
         @Override
         public Batch.Entry entry(CurrentCopy copy) {
             return new Batch.Entry(copy.ino(), tag(copy));
@@ -50,14 +51,14 @@ public final class BatchReads {
 
         /**
          * Returns whether another host's agent may verify a copy. It reports only that a copy is intact, so the copy
-         * must have no checksum to add, no holes to count, and no damage note.
+         * must have no checksum to add, no holes to count, and no known damage.
          */
         @Override
         public boolean isMovable(CurrentCopy copy) {
             return shared
                     && !copy.record().sha256().isEmpty()
                     && bytes(copy) >= copy.record().size()
-                    && !noted.contains(copy.ino());
+                    && !hadDamage.test(copy.ino());
         }
     }
 

@@ -73,10 +73,9 @@ final class CatalogVerifier {
         }
         // Only a run that has read all states knows that none is damaged any more.
         if (readsAll || !lostText.isEmpty() || !historyText.isEmpty()) {
-            store.damage()
-                    .set(
-                            DamageNotes.LOST_STATES,
-                            lostText.isEmpty() ? historyText : lostText + ". " + Prune.LOST_STATES_ADVICE);
+            String ofStates = lostText.isEmpty() ? "" : lostText + ". " + Prune.LOST_STATES_ADVICE;
+            String between = lostText.isEmpty() || historyText.isEmpty() ? "" : ". ";
+            store.damage().set(DamageNotes.LOST_STATES, historyText + between + ofStates);
         }
         if (states.isEmpty() && CatalogMark.hasVanished(volume, store)) {
             log.problem("the whole catalog of " + store.location() + " is missing");

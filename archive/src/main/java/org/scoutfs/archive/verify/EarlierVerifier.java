@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.inventory.Need;
@@ -81,6 +82,9 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
 
     /** A run may meet a lost copy twice: when it reads, and when it searches. */
     private final Set<CopyLocation> reported = new HashSet<>();
+
+    /** The inodes of which a copy was not read, since it is cold or no list has it. */
+    private final InodeSet skipped = new InodeSet();
 
     /** The copies that wait for their restore from cold storage. */
     private Inventory cold = new Inventory(EarlierBatches.ORDER);
@@ -179,12 +183,27 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         batch.clear();
     }
 
+    private boolean isInherited(Need need, ArchiveSettings settings) {
+        return need.required() && settings.isRetiredInto(need.record().store(), store.id());
+    }
+
+    private void skip(Need copy) throws IOException {
+        boolean _ = skipped.add(copy.ino());
+    }
+
+    /** Returns whether no copy was left out so far. */
+    boolean hasReadAll() {
+        return !lacksStates && skipped.next(0) == 0;
+    }
+
+    boolean hasReadAllOf(long ino) {
+        return !lacksStates && !skipped.contains(ino);
+    }
+
     private void countUnresolved(Need need, ArchiveSettings settings) throws IOException {
         CatalogState state = Objects.requireNonNull(need.state());
-        if (need.required()
-                && settings.isRetiredInto(need.record().store(), store.id())
-                && !unlisted.contains(need.record().object())
-                && isKept(state)) {
+        if (isInherited(need, settings) && !unlisted.contains(need.record().object()) && isKept(state)) {
+            skip(need);
             if (unlisted.size() < MAX_UNLISTED) {
                 unlisted.add(need.record().object());
             }
@@ -244,27 +263,22 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
         finish();
     }
 
-    /**
-     * Verifies the copies of some inodes.
-     *
-     * @return the locations of those that were not read, since they are cold
-     */
-    Set<String> verifyOf(LongPredicate inos) throws FsException, IOException, InterruptedException {
-        Set<String> unread = new HashSet<>();
+    /** Verifies the copies of some inodes. */
+    void verifyOf(LongPredicate inos) throws FsException, IOException, InterruptedException {
         if (store.layout().needsDrives()) {
-            return unread;
+            return;
         }
         log.progress("listing the earlier copies of files that had damage");
+        ArchiveSettings settings = ArchiveSettings.read(volume);
         try (Inventory some = new Inventory(EarlierBatches.ORDER)) {
-            list(some, inos, _ -> {});
-            EarlierBatches copies = new EarlierBatches(some, new SeqEntry(0, 0));
-            for (List<Need> step = copies.next(); !step.isEmpty(); step = copies.next()) {
-                unread(step).forEach(copy -> unread.add(copy.location().toString()));
-                verify(step);
-            }
+            list(some, inos, need -> {
+                if (inos.test(need.ino()) && isInherited(need, settings)) {
+                    skip(need);
+                }
+            });
+            verify(some);
         }
         finish();
-        return unread;
     }
 
     private void verify(Inventory inventory) throws IOException {
@@ -289,6 +303,9 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
             ObjectSearch.Found<Need> found = search.find(copies, Need::location);
             count(new Counts(0, 0, found.cold().size(), 0, 0));
             found.rewritten().forEach(one -> tables.countUnverified(one.why()));
+            for (Need copy : found.unread().toList()) {
+                skip(copy);
+            }
             failed.addAll(found.lost());
             warm = found.warm();
         }
@@ -350,6 +367,7 @@ final class EarlierVerifier implements EarlierRepair.Outcomes {
     }
 
     private void compareRefused(Need copy) throws IOException {
+        skip(copy);
         try {
             store.tables().compareRefused(copy.location());
             count(new Counts(0, 0, 1, 0, 0));

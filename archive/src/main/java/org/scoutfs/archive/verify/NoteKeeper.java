@@ -22,6 +22,9 @@ final class NoteKeeper {
     /** A long repair has to leave room for the notes of the files that it cannot repair. */
     private static final int MAX_KEPT = DamageNotes.MAX_NOTES / 2;
 
+    private static final String UNCHECKED =
+            "many files had damage, and the copies that their earlier states need have not been verified since";
+
     private final Volume volume;
     private final ArchiveStore store;
     private final boolean mayWrite;
@@ -34,6 +37,9 @@ final class NoteKeeper {
 
     /** Those of them whose note was kept. */
     private final Set<Long> kept = new TreeSet<>();
+
+    /** Whether one note stands in for those of the further files. */
+    private boolean standsIn;
 
     NoteKeeper(Volume volume, ArchiveStore store) {
         this.volume = volume;
@@ -55,6 +61,10 @@ final class NoteKeeper {
         }
         boolean _ = sound.add(ino);
         if (kept.size() >= MAX_KEPT) {
+            if (!standsIn && store.damage().get(DamageNotes.UNCHECKED) == null) {
+                store.damage().replace(new DamageNotes.Note(DamageNotes.UNCHECKED, "store", UNCHECKED));
+                standsIn = true;
+            }
             DamagedCopies.clear(volume, store, ino);
         } else if (DamagedCopies.keepForStates(volume, store, ino)) {
             kept.add(ino);
@@ -84,6 +94,18 @@ final class NoteKeeper {
             }
         }
         return notes;
+    }
+
+    /**
+     * Removes the note that stands in for others, after a check that has left nothing out.
+     *
+     * @param ofAll whether the earlier copies of all files were checked, so that the note of a killed run ends too
+     */
+    void removeStandIn(boolean ofAll) {
+        if (standsIn || ofAll && mayWrite) {
+            store.damage().set(DamageNotes.UNCHECKED, "");
+        }
+        standsIn = false;
     }
 
     /** Removes a note after that check, unless this verification or another process has found damage meanwhile. */

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -36,16 +36,17 @@ final class PresentCopies {
     private final ArchiveStore store;
     private final SoundCopies sound;
     private final TableRenewal tables;
-    private final Set<Long> noted;
+    private final LongPredicate hadDamage;
     private final boolean restoreCold;
     private long suspect;
 
-    /** @param noted the files for which the store has damage notes */
-    PresentCopies(ArchiveStore store, SoundCopies sound, TableRenewal tables, Set<Long> noted, boolean restoreCold) {
+    /** @param hadDamage whether a file has a note or a mark of damage */
+    PresentCopies(
+            ArchiveStore store, SoundCopies sound, TableRenewal tables, LongPredicate hadDamage, boolean restoreCold) {
         this.store = store;
         this.sound = sound;
         this.tables = tables;
-        this.noted = noted;
+        this.hadDamage = hadDamage;
         this.restoreCold = restoreCold;
     }
 
@@ -104,7 +105,7 @@ final class PresentCopies {
     private boolean compareWithIndexes(CopyLocation location) throws IOException {
         store.inspect(location);
         if (isSuspect(location)) {
-            if (noted.contains(location.name().ino())) {
+            if (hadDamage.test(location.name().ino())) {
                 store.requireTrusted(location);
             }
             suspect++;

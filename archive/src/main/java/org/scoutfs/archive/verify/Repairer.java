@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Copier;
-import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.GivenSum;
@@ -36,14 +35,14 @@ final class Repairer {
     private final Sources sources;
     private final HostClock clock;
     private final LoadWaits loads;
-    private final ArchiveContext context;
+    private final Staging staging;
 
     /** The stores that are known to be no fresh clones. */
     private final Set<ArchiveStore> proved = new HashSet<>();
 
     Repairer(Staging staging) {
         this.loads = new LoadWaits(staging);
-        this.context = staging.context();
+        this.staging = staging;
         this.volume = staging.volume();
         this.sources = staging.sources();
         this.clock = staging.clock();
@@ -59,7 +58,7 @@ final class Repairer {
     void repair(long ino, VolumeFile file, VolumeFile.State state, ArchiveStore store, @Nullable String former)
             throws IOException, FsException {
         if (Ownership.isOwner(volume, store) && !proved.contains(store)) {
-            context.stamps(store).prove();
+            staging.context().stamps(store).prove();
             proved.add(store);
         }
         ArchiveRecord old = ArchiveRecord.parseIfOwn(former, ino, store);
@@ -110,8 +109,18 @@ final class Repairer {
             // changed since.
             contents = sources.releasedContents(ino, file, state);
             try (CopyReader source = sources.openElsewhere(ino, file, contents, store)) {
-                copy = copier.copy(ino, source, contents.mtime(), state);
                 size = source.size();
+                try {
+                    copy = copier.copy(ino, source, contents.mtime(), state);
+                } catch (Copier.SourceException e) {
+                    if (!(e.why() instanceof DamagedObjectException)) {
+                        throw e;
+                    }
+                    // The damaged copy itself may have the parts that are damaged in the others.
+                    try (CopyReader all = staging.openAll(ino, file, contents)) {
+                        copy = copier.copy(ino, all, contents.mtime(), state);
+                    }
+                }
             } catch (UnloadedException e) {
                 loads.request(ino, e);
                 throw e;

@@ -91,6 +91,9 @@ public final class Verifier {
     /** The files for which the store has damage notes. */
     private final Set<Long> noted;
 
+    /** The files that have a mark of damage. Their notes may be gone, or may never have been written. */
+    private final InodeSet marked = new InodeSet();
+
     /** The files that wait to be verified in the next batch. */
     private final List<Long> added = new ArrayList<>();
 
@@ -146,11 +149,15 @@ public final class Verifier {
         this.earlier = new EarlierVerifier(context, store, options, tables, notes);
         this.moves = new ListRebuilder(store, log);
         this.noted = Ownership.isOwner(volume, store) ? store.damage().inos() : Set.of();
-        this.present = new PresentCopies(store, sound, tables, noted, this.options.restoreCold);
+        this.present = new PresentCopies(store, sound, tables, this::hadDamage, this.options.restoreCold);
         this.queue = new SharedQueue<>(
                 context,
                 new Job(Job.Kind.VERIFY, store.id()),
-                new BatchReads.Items(BatchReads.isShared(stores, store), noted));
+                new BatchReads.Items(BatchReads.isShared(stores, store), this::hadDamage));
+    }
+
+    private boolean hadDamage(long ino) {
+        return noted.contains(ino) || marked.contains(ino);
     }
 
     /**
@@ -189,11 +196,16 @@ public final class Verifier {
             return;
         }
         CurrentCopy.of(facts(List.copyOf(checked.keySet())), store).values().forEach(this::compareWithFirstCopy);
-        Set<String> unread = earlierAreRead ? Set.of() : earlier.verifyOf(inos::contains);
+        if (!earlierAreRead) {
+            earlier.verifyOf(inos::contains);
+        }
         for (DamageNotes.Note note : checked.values()) {
-            if (!earlier.lacksStates() && !unread.contains(note.place())) {
+            if (earlier.hasReadAllOf(note.ino())) {
                 tryToWrite(() -> notes.remove(note));
             }
+        }
+        if (earlier.hasReadAll()) {
+            notes.removeStandIn(false);
         }
     }
 
@@ -259,11 +271,18 @@ public final class Verifier {
 
     /**
      * Returns the facts of files; empty on format version 1. A damaged file is skipped here, and reported when it is
-     * verified by itself.
+     * verified by itself. The files that have a mark of damage are remembered.
      */
-    List<FileFacts> facts(List<Long> inos) throws FsException {
+    List<FileFacts> facts(List<Long> inos) throws FsException, IOException {
         VolumeIndexes indexes = volume.indexes();
-        return indexes == null || inos.isEmpty() ? List.of() : indexes.facts(inos, false, (_, _) -> {});
+        List<FileFacts> files =
+                indexes == null || inos.isEmpty() ? List.of() : indexes.facts(inos, false, (_, _) -> {});
+        for (FileFacts file : files) {
+            if (DamagedCopies.hasMark(file, store)) {
+                boolean _ = marked.add(file.ino());
+            }
+        }
+        return files;
     }
 
     /**
@@ -288,7 +307,7 @@ public final class Verifier {
                 done.add(one.copy().ino());
             }
             for (CurrentCopy copy : found.cold()) {
-                if (noted.contains(copy.ino()) || present.isSuspect(copy.place())) {
+                if (hadDamage(copy.ino()) || present.isSuspect(copy.place())) {
                     continue;
                 }
                 sound.countCompared(copy.place());
@@ -481,6 +500,9 @@ public final class Verifier {
             // This comes last, because after a repair only the earlier states refer to a file's old location.
             earlier.verifyAll();
             checkNotes(notes.toCheck(noted), true);
+            if (noted.contains(DamageNotes.UNCHECKED) && earlier.hasReadAll()) {
+                notes.removeStandIn(true);
+            }
             if (Ownership.isOwner(volume, store)) {
                 tryToWrite(() -> ScheduledVerification.saveCompleteRound(store, all.advance(all.next(), counts())));
             }
@@ -622,7 +644,7 @@ public final class Verifier {
     }
 
     private void markSound(long ino) throws FsException {
-        if (noted.contains(ino)) {
+        if (hadDamage(ino)) {
             tryToWrite(() -> notes.presentCopyIsSound(ino));
         }
     }
@@ -639,7 +661,7 @@ public final class Verifier {
     }
 
     /** Returns whether a store that the volume still uses has the contents of a released file. */
-    private boolean isInUsableStore(long ino) throws FsException {
+    private boolean isInUsableStore(long ino) throws FsException, IOException {
         Set<Long> usable = stores.settings().ids(KnownStore.State::isUsable);
         stores.all().forEach(open -> usable.add(open.id()));
         return facts(List.of(ino)).stream()
@@ -648,18 +670,18 @@ public final class Verifier {
     }
 
     /** Returns whether a rule excludes a file from this store. */
-    private boolean isExcluded(long ino) throws FsException {
+    private boolean isExcluded(long ino) throws FsException, IOException {
         return facts(List.of(ino)).stream().anyMatch(file -> Exclusion.isMarked(file, store.id()));
     }
 
     private void repair(long ino, VolumeFile file, VolumeFile.State state, @Nullable String record, ObjectException why)
             throws IOException, FsException {
-        if (repairer == null) {
-            throw why;
-        }
         if (needsDrives) {
             throw new DamagedObjectException(
                     why.getMessage() + "; copies on tape are made anew by 'scoutfs tape repack'");
+        }
+        if (repairer == null) {
+            throw why;
         }
         try {
             repairer.repair(ino, file, state, store, record);
@@ -685,6 +707,16 @@ public final class Verifier {
     /** Returns the number of damaged copies plus the number of damaged states of the catalog. */
     public long damaged() {
         return counts().damaged() + damagedStates + contradictions;
+    }
+
+    /** Returns whether copies were found damaged that a run with a repair would try to replace. */
+    public boolean mayRepairHelp() {
+        return repairer == null && !needsDrives && counts().damaged() > 0;
+    }
+
+    /** Returns the number of files that wait for an agent to copy them into the store. */
+    public long unarchived() {
+        return unarchived;
     }
 
     public String summary() {

@@ -503,6 +503,16 @@ class RetirementTest {
             assertThat(damaged(B, false)).isOne();
             assertThat(f.store(B).damage().inos()).containsExactly(DamageNotes.LOST_STATES);
 
+            List<String> segments = new ArrayList<>();
+            inherited.forEach("catalog/segments/", segment -> segments.add(segment.name()));
+            byte[] whole = inherited.get(segments.getLast());
+            inherited.put(segments.getLast(), new byte[whole.length]);
+            assertThat(damaged(B, false)).isGreaterThan(1);
+            assertThat(f.store(B).damage().get(DamageNotes.LOST_STATES))
+                    .asString()
+                    .contains("'undelete' does not find", "cannot be read");
+            inherited.put(segments.getLast(), whole);
+
             assertThat(damaged(B, true)).isZero();
             assertThat(History.isStillCurrent(v.volume, A, inherited)).isTrue();
             assertThat(f.store(B).damage().inos()).isEmpty();

@@ -4,17 +4,22 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.verify.LackingCopies;
 import org.scoutfs.archive.verify.ScheduledVerification;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.output.Output;
 import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
@@ -31,8 +36,9 @@ import picocli.CommandLine.Spec;
             "Check the copies of files in the stores, by reading them and comparing their checksums.",
             "The files on the volume are not read, and offline files stay offline. The command orders"
                     + " all cold copies at once, and waits for them. It adds the SHA-256 to records that lack"
-                    + " it. The exit code is 1 if something is damaged or missing, or if a named file does not"
-                    + " match the checksum that a user gave for it."
+                    + " it. The exit code is 1 if something is damaged or missing, or if a named file lacks a copy"
+                    + " that its rule wants or does not match the checksum that a user gave for it. With --all,"
+                    + " files that wait for an agent are only counted."
         },
         footer = {
             "",
@@ -157,7 +163,11 @@ public final class VerifyCommand extends FilesCommand {
         for (ArchiveStore store : isForAll() ? context.stores().all() : List.<ArchiveStore>of()) {
             ProtectionCheck.repeat(context.volume(), store, context.nowSeconds(), context.log());
         }
-        return (budget == null ? verify(context) : verifyWithin(budget, context)) && complete;
+        boolean sound = budget == null ? verify(context) : verifyWithin(budget, context);
+        for (StoreSet.Missing store : context.stores().missing()) {
+            context.log().plain(Storages.withoutOptions(store.place()) + ": not verified: " + Reason.of(store.why()));
+        }
+        return sound && complete;
     }
 
     private void report(Volume volume, List<ArchiveStore> stores, Host host)
@@ -210,14 +220,17 @@ public final class VerifyCommand extends FilesCommand {
             Ownership.requireOwner(context.volume(), stores);
         }
         boolean sound = true;
-        boolean damaged = false;
+        InodeSet named = new InodeSet();
         List<Verifier> verifiers = new ArrayList<>();
         for (ArchiveStore store : stores) {
             Verifier verifier = new Verifier(context, store, repair);
             if (all) {
                 verifier.verifyAll();
             }
-            forEachFile((file, ino) -> verifier.add(ino));
+            forEachFile((file, ino) -> {
+                boolean _ = named.add(ino);
+                verifier.add(ino);
+            });
             verifier.verifyAdded();
             verifiers.add(verifier);
         }
@@ -228,11 +241,19 @@ public final class VerifyCommand extends FilesCommand {
             log.plain((stores.size() == 1 ? "" : stores.get(i).location() + ": ") + verifier.summary());
             // Any user can give a wrong sum, and that must not make the check of a whole volume fail.
             sound &= verifier.damaged() == 0 && (all || verifier.counts().wrongSums() == 0);
-            damaged |= verifier.damaged() > 0;
         }
-        if (damaged && !repair) {
+        if (verifiers.stream().anyMatch(Verifier::mayRepairHelp)) {
             log.problem("to replace damaged copies from the volume or another store, repeat this with --repair");
         }
-        return sound;
+        if (all && verifiers.stream().anyMatch(verifier -> verifier.unarchived() > 0)) {
+            log.plain("files that wait for an agent are no damage, and do not count for the exit code:"
+                    + " 'scoutfs archive verify DIR' names them");
+        }
+        long lacking = LackingCopies.report(context, named);
+        if (lacking > 0) {
+            log.problem(Counted.of(lacking, "file lacks", "files lack") + " copies: wait for the agent, or run"
+                    + " 'scoutfs archive run --once'. 'scoutfs archive explain FILE' says what a file waits for");
+        }
+        return sound && lacking == 0;
     }
 }

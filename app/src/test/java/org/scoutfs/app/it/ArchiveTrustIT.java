@@ -148,10 +148,14 @@ class ArchiveTrustIT {
         agent.succeed(120, "run", "--once", "--store", second.toString(), "--release-after", "0");
         Path away = Files.move(second, dir.resolve("away"));
         shell("echo two > two && sync two");
+        Programs.Result lacking = agent.run(60, "verify", mount.toString());
+        assertThat(lacking.output()).contains("/two has no copy in ", "1 file lacks copies");
+        assertThat(lacking.exitCode()).isOne();
 
         agent.start("--store", second.toString(), "--release-after", "0", "--interval", "1s");
         assertThat(shell("cat one")).isEqualTo("one\n");
-        await(() -> agent.succeed(60, "verify", mount.resolve("two").toString()).contains("verified 1 objects"));
+        await(() ->
+                agent.run(60, "verify", mount.resolve("two").toString()).output().contains("verified 1 objects"));
         assertThat(isOnline("two")).isTrue();
 
         Files.move(away, second);

@@ -126,8 +126,9 @@ public final class SmallStaging {
                 if (record == null || stores.isDown(store) || store.layout().needsDrives()) {
                     continue;
                 }
-                // Opening a small copy reads it.
-                try (CopyReader _ = stores.read(List.of(new Copy(store, record.location())), CopyAccess.CHECK)) {
+                try (CopyReader copy = stores.read(List.of(new Copy(store, record.location())), CopyAccess.CHECK)) {
+                    byte[] buffer = new byte[(int) Math.min(copy.size(), ArchiveStore.PART_BYTES)];
+                    MemorySegment _ = copy.readPart(0, MemorySegment.ofArray(buffer));
                     hasSound = true;
                 } catch (DamagedObjectException e) {
                     DamagedCopies.note(staging.volume, store, record, e);

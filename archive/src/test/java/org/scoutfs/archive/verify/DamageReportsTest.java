@@ -9,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +100,7 @@ class DamageReportsTest {
     }
 
     @Test
+    @Tag("slow")
     void aLongLivedProcessNotesDamageAgainAfterAnotherHasRemovedItsNotes() throws IOException {
         DamageNotes own = f.packed.damage();
         DamageNotes other = f.storage.open().damage();
@@ -141,6 +144,8 @@ class DamageReportsTest {
                 f.release(neighbour);
             }
             flip(f.packed, ino, 100);
+            // After its first answer, the damaged store is no longer the fastest.
+            f.storage.delay = _ -> f.clock.sleep(TimeUnit.MILLISECONDS.toNanos(500));
             try (BulkStage stage = new BulkStage(context(), false)) {
                 stage.addAll();
                 assertThat(stage.finish()).isZero();
@@ -178,6 +183,7 @@ class DamageReportsTest {
     }
 
     @Test
+    @Tag("slow")
     void aKilledRepairOfManyFilesLeavesANoteUntilAllWasVerified() throws Exception {
         f.cluster.run(() -> {
             Verifier killed = f.verifier(f.packed, true);

@@ -1,6 +1,7 @@
 package org.scoutfs.app;
 
 import java.util.List;
+import org.scoutfs.cli.command.ShownWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,6 +45,6 @@ final class HelpCommand implements Runnable {
             }
         }
         spec.root().findOption(CommandList.ALL).setValue(all);
-        shown.usage(root.getOut());
+        shown.usage(ShownWriter.exact(root.getOut()));
     }
 }

@@ -11,6 +11,7 @@ import org.scoutfs.cli.command.BuildVersion;
 import org.scoutfs.cli.command.EmptyWords;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.command.Parsers;
+import org.scoutfs.cli.command.ShownWriter;
 import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.cli.value.ByteSizes;
@@ -118,16 +119,16 @@ public final class Main implements Runnable, CommandLines {
         line.getSubcommands().values().forEach(Main::addExitCodeHeadings);
     }
 
-    /** Names go out as the bytes that they are. */
     private static PrintWriter writer(FileDescriptor to) {
-        return new PrintWriter(ByteText.writer(new BufferedOutputStream(new FileOutputStream(to), BUFFER_BYTES)), true);
+        return new ShownWriter(new PrintWriter(
+                ByteText.writer(new BufferedOutputStream(new FileOutputStream(to), BUFFER_BYTES)), true));
     }
 
     /** Reached only without a subcommand, which is a mistake in the call. */
     @Override
     public void run() {
         PrintWriter err = spec.commandLine().getErr();
-        spec.commandLine().usage(err);
+        spec.commandLine().usage(ShownWriter.exact(err));
         throw new ParameterException(spec.commandLine(), "");
     }
 

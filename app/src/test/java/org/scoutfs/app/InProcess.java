@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.scoutfs.cli.command.EmptyWords;
+import org.scoutfs.cli.command.ShownWriter;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -24,13 +25,17 @@ public final class InProcess {
 
     /** Runs a command that the test has built itself. */
     public static Result run(CommandLine line, String... words) {
+        return run(line, InputStream.nullInputStream(), words);
+    }
+
+    public static Result run(CommandLine line, InputStream input, String... words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        line.setOut(new PrintWriter(out, true));
-        line.setErr(new PrintWriter(err, true));
+        line.setOut(new ShownWriter(new PrintWriter(out, true)));
+        line.setErr(new ShownWriter(new PrintWriter(err, true)));
         // What runs the tests talks to this process there, and keeps whoever reads it waiting.
         InputStream before = System.in;
-        System.setIn(InputStream.nullInputStream());
+        System.setIn(input);
         try {
             int exitCode = EmptyWords.execute(line, words);
             return new Result(out.toString(), err.toString(), exitCode);

@@ -12,6 +12,7 @@ import org.scoutfs.format.Keys;
 import org.scoutfs.format.Types;
 import org.scoutfs.format.Zones;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Makes directory entries whole that lack one of their three items, and removes those that lead nowhere. Sizes and
@@ -101,6 +102,6 @@ final class EntryChanges {
     }
 
     private static String text(Dirent entry) {
-        return "'" + NameText.decode(entry.name()).replaceAll("\\p{Cntrl}", "?") + "'";
+        return "'" + ShownText.of(NameText.decode(entry.name())) + "'";
     }
 }

@@ -11,6 +11,7 @@ import org.scoutfs.format.Keys;
 import org.scoutfs.format.QuotaRule;
 import org.scoutfs.format.XattrHeader;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Repairs items whose keys have a hash of what they hold, and do not agree with it. If one byte was damaged, the hash
@@ -79,7 +80,7 @@ final class HashedItems {
     }
 
     private static String text(byte[] name) {
-        return NameText.decode(name).replaceAll("\\p{Cntrl}", "?");
+        return ShownText.of(NameText.decode(name));
     }
 
     /** Whether another attribute of the inode has this name, or the place where this one belongs. */

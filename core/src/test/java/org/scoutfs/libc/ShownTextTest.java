@@ -13,7 +13,7 @@ class ShownTextTest {
 
     @Test
     void spellsOutWhatCannotBeSeen() {
-        assertThat(ShownText.of("a\nb\033[2J\\\u202e\u200b")).isEqualTo("a\\x0ab\\x1b[2J\\\\\\u{202e}\\u{200b}");
+        assertThat(ShownText.of("a\nb\033[2J\\\u202e\u200b")).isEqualTo("a\\x0ab\\x1b[2J\\\\u{202e}\\u{200b}");
         assertThat(ShownText.of(NameText.decode("a\377".getBytes(ISO_8859_1)))).isEqualTo("a\\xff");
     }
 }

@@ -17,6 +17,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -64,15 +65,15 @@ final class ExplainCommand extends ListingCommand {
         @Override
         public String text() {
             NamedValues values = new NamedValues(NamedValues.Style.COLON)
-                    .text("file", path)
-                    .text("rule", explanation.rule())
+                    .text("file", ShownText.of(path))
+                    .text("rule", ShownText.of(explanation.rule()))
                     .text(
                             "copies",
                             explanation.copies()
                                     + (explanation.copies() > explanation.wanted()
                                             ? ""
                                             : " of " + explanation.wanted()))
-                    .text("next", explanation.text());
+                    .text("next", ShownText.of(explanation.text()));
             return (explanation.whenSeconds() == 0
                             ? values
                             : values.text("when", LogRow.time(explanation.whenSeconds())))

@@ -25,6 +25,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
@@ -149,7 +150,7 @@ public final class LogCommand extends ListingCommand {
     private record NamedRow(String path, Row row) implements Row {
         @Override
         public String text() {
-            return path + ": " + row.text();
+            return ShownText.of(path) + ": " + row.text();
         }
 
         @Override

@@ -7,6 +7,7 @@ import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.Row;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 
 /** A line of {@code scoutfs archive log}. */
 public record LogRow(Moment moment) implements Row {
@@ -27,7 +28,7 @@ public record LogRow(Moment moment) implements Row {
             case RENAMED -> "renamed" + (moment.name() == null ? "" : " to " + NameText.decode(moment.name()));
             case REMOVED -> "removed";
         };
-        return time(moment.state().unixSeconds()) + "  " + what + "\n";
+        return time(moment.state().unixSeconds()) + "  " + ShownText.of(what) + "\n";
     }
 
     @Override

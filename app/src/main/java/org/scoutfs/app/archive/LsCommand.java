@@ -18,6 +18,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -102,8 +103,8 @@ final class LsCommand extends ListingCommand {
                     .formatted(
                             shown.attributes(),
                             shown.contents(),
-                            NameText.decode(entry.name()),
-                            inode.target() == null ? "" : " -> " + NameText.decode(inode.target()));
+                            ShownText.of(NameText.decode(entry.name())),
+                            inode.target() == null ? "" : " -> " + ShownText.of(NameText.decode(inode.target())));
         }
 
         @Override

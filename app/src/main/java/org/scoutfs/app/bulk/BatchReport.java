@@ -16,6 +16,7 @@ import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Counts what batches have made, as it is shown at the end, and tells of what has failed by its path. Of use to all
@@ -101,7 +102,7 @@ final class BatchReport implements Row {
     /** A sentence for people, with words around what it is about. */
     synchronized String text(String before, String path, String after) {
         return "%s'%s': %,d files%s, %s, and %,d directories; %,d files were there already%n"
-                .formatted(before, path, copied, after, ByteSizes.humanSpaced(bytes), directories, same);
+                .formatted(before, ShownText.of(path), copied, after, ByteSizes.humanSpaced(bytes), directories, same);
     }
 
     @Override

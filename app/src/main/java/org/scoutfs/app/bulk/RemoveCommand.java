@@ -21,6 +21,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -58,7 +59,7 @@ public final class RemoveCommand extends BulkCommand {
         @Override
         public String text() {
             return "'%s': %,d files and %,d directories removed, %s%n"
-                    .formatted(path, files, directories, ByteSizes.humanSpaced(bytes));
+                    .formatted(ShownText.of(path), files, directories, ByteSizes.humanSpaced(bytes));
         }
 
         @Override

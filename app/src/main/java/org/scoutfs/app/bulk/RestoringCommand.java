@@ -11,6 +11,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.ShownText;
 
 /**
  * A command that copies {@link EarlierFiles} into directories of today. What is in the way and differs is kept and
@@ -60,7 +61,7 @@ public abstract class RestoringCommand extends BulkCommand {
             @Override
             public String text() {
                 return allFailed
-                        ? "could not restore '" + path + "'\n"
+                        ? "could not restore '" + ShownText.of(path) + "'\n"
                         : made.text(mode.dryRun() ? "would restore " : "restored ", path, "");
             }
 
@@ -80,7 +81,7 @@ public abstract class RestoringCommand extends BulkCommand {
     private void note(NameNote note, String path, boolean dryRun) {
         later += note == NameNote.LATER ? 1 : 0;
         kept += note.isKept() ? 1 : 0;
-        String line = note.verb(dryRun) + " '" + path + "': " + note.text() + "\n";
+        String line = note.verb(dryRun) + " '" + ShownText.of(path) + "': " + note.text() + "\n";
         row(NamedValues.shownAs(line)
                 .text("path", path)
                 .text("result", note.verb(dryRun))

@@ -6,6 +6,7 @@ import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.Row;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.format.VolumeLayout;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Sums over files. One that has several names counts at each with its share, so that sums of sums are right and nobody
@@ -101,7 +102,7 @@ final class UsageRow implements Row {
                 ByteSizes.humanSpaced(get(BYTES)),
                 ByteSizes.humanSpaced(get(ONLINE)),
                 ByteSizes.humanSpaced(get(OFFLINE)),
-                what);
+                ShownText.of(what));
     }
 
     @Override

@@ -18,6 +18,11 @@ abstract class FileListing extends ListingCommand {
     abstract void list(IoctlFile file, Output out) throws FsException;
 
     @Override
+    protected final boolean printsExactNames() {
+        return true;
+    }
+
+    @Override
     protected final void list(Output out) throws FsException {
         try (IoctlFile file = IoctlFile.open(path, OpenFlags.O_RDONLY)) {
             list(file, out);

@@ -403,8 +403,9 @@ public final class InodeCommands {
                 Long number = i < numbers.length ? number(parts[i]) : null;
                 if (number == null) {
                     throw new BadValue(
-                            "bad index pos at '" + rest(parts, i) + "'\ninvalid " + which + " position '" + text
-                                    + "', try '1.2.3' or '-1'",
+                            List.of(
+                                    "bad index pos at '" + rest(parts, i) + "'",
+                                    "invalid " + which + " position '" + text + "', try '1.2.3' or '-1'"),
                             "MAJOR.MINOR.INO, MAJOR, or -1 for the end");
                 }
                 numbers[i] = number;

@@ -17,6 +17,11 @@ abstract class VolumeListing extends ListingCommand {
     abstract void list(IoctlFile volume, Output out) throws FsException;
 
     @Override
+    protected final boolean printsExactNames() {
+        return true;
+    }
+
+    @Override
     protected final void list(Output out) throws FsException {
         try (IoctlFile volume = path.open()) {
             list(volume, out);

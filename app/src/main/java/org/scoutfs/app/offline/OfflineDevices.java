@@ -164,9 +164,9 @@ final class OfflineDevices {
         });
         if (!lines.isEmpty()) {
             lines.add("The filesystem must be fully recovered and cleanly unmounted to " + purpose);
-            throw new FsException(
+            throw Failures.ofLines(
                     Errno.EBUSY,
-                    String.join(System.lineSeparator(), lines),
+                    lines,
                     hasClients
                             ? new Advice(
                                     "'scoutfs mounts META-DEVICE' shows who has it. Unmount it there; if that mount has"

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.cli.command.Advice;
+import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
@@ -297,7 +298,7 @@ public final class SuperBlockCommands {
                 }
             }
             if (!problems.isEmpty()) {
-                throw new FsException(Errno.EINVAL, String.join(System.lineSeparator(), problems));
+                throw Failures.ofLines(Errno.EINVAL, problems, null);
             }
             if (data != null && !force) {
                 if (present != null && present.fsid() != superBlock.fsid()) {

@@ -3,6 +3,7 @@ package org.scoutfs.app.offline;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.scoutfs.cli.command.ShownWriter;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.QuorumConfig;
@@ -23,7 +24,7 @@ final class VolumeSummary {
 
     /** @param width columns of the names, with what follows them */
     VolumeSummary(PrintWriter out, String heading, int width) {
-        this.out = out;
+        this.out = ShownWriter.exact(out);
         this.width = width;
         out.println(heading);
     }

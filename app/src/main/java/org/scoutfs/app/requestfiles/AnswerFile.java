@@ -10,9 +10,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Set;
+import org.scoutfs.cli.command.ShownWriter;
 import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 
 /**
  * The answer to a request, which only its owner may read. It has its name from the start and grows line by line, so it
@@ -27,14 +29,14 @@ final class AnswerFile implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 100;
 
     private final OutputStream file;
-    private final PrintWriter writer = new PrintWriter(ByteText.writer(new Limited()), true);
+    private final PrintWriter writer = new ShownWriter(new PrintWriter(ByteText.writer(new Limited()), true));
     private long bytes;
 
     /** @throws IOException unless the file exists with its first line */
     AnswerFile(Path folder, String stem, String firstLine) throws IOException {
         byte[] name = NameText.encode(stem);
         this.file = create(folder, NameText.decode(Arrays.copyOf(name, Math.min(name.length, MAX_STEM_BYTES))));
-        file.write(NameText.encode(firstLine + "\n"));
+        file.write(NameText.encode(ShownText.ofLines(firstLine) + "\n"));
     }
 
     /** The folder is sticky, so only an earlier answer of the same user can be replaced. */

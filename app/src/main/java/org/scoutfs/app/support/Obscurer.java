@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Puts other words for names of hosts, directories, devices and files, and for IP addresses: the same for the same, so
@@ -73,7 +74,7 @@ final class Obscurer {
             throw new IllegalStateException(e);
         }
         String words = known.stream()
-                .flatMap(word -> Stream.of(word, inMountTable(word)))
+                .flatMap(word -> Stream.of(word, inMountTable(word), ShownText.of(word)))
                 .filter(word -> word.length() > 1)
                 .distinct()
                 .sorted(Comparator.comparingInt(String::length).reversed())

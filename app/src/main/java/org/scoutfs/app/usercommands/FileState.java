@@ -1,7 +1,6 @@
 package org.scoutfs.app.usercommands;
 
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.cli.output.FieldSink;
 import org.scoutfs.cli.output.Row;
@@ -16,6 +16,7 @@ import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.libc.Accounts;
+import org.scoutfs.libc.ShownText;
 
 /** The archive state of one file, as it is shown to users: whether it is online, and which copies it has. */
 record FileState(String path, FileFacts facts) implements Row {
@@ -29,7 +30,7 @@ record FileState(String path, FileFacts facts) implements Row {
     }
 
     static String time(long unixSeconds) {
-        return TIME.format(Instant.ofEpochSecond(unixSeconds).atZone(ZoneId.systemDefault()));
+        return LocalTimes.text(unixSeconds, TIME);
     }
 
     boolean hasOfflineBlocks() {
@@ -111,7 +112,7 @@ record FileState(String path, FileFacts facts) implements Row {
         List<String> notes = new ArrayList<>();
         if (pinnedUntil() != 0) {
             int user = (int) facts.marks(IndexMark.Kind.PIN).getLast().low();
-            notes.add("pinned until " + time(pinnedUntil()) + " by " + printable(Accounts.USERS.name(user)));
+            notes.add("pinned until " + time(pinnedUntil()) + " by " + Accounts.USERS.name(user));
         }
         if (isRequested(IndexMark.Kind.RELEASE)) {
             notes.add("release requested");
@@ -123,14 +124,7 @@ record FileState(String path, FileFacts facts) implements Row {
                 state(),
                 Long.toString(copies()),
                 ByteSizes.humanSpaced(facts.stat().size()),
-                printable(path) + (notes.isEmpty() ? "" : "  (" + String.join("; ", notes) + ")"));
-    }
-
-    /**
-     * Replaces control characters, so that the names of other users' files cannot forge lines or control the terminal.
-     */
-    static String printable(String path) {
-        return path.replaceAll("\\p{Cc}", "?");
+                ShownText.of(path + (notes.isEmpty() ? "" : "  (" + String.join("; ", notes) + ")")));
     }
 
     /** Returns the line that sha256sum would print for the file. */

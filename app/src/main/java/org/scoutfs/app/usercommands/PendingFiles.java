@@ -137,7 +137,7 @@ final class PendingFiles implements UserFiles.Visitor {
             reason = NO_AGENT;
         }
         if (!reason.equals(lastReason)) {
-            report.remark(reason.equals(NO_AGENT) ? reason : "'" + FileState.printable(path) + "': " + reason);
+            report.remark(reason.equals(NO_AGENT) ? reason : "'" + path + "': " + reason);
             lastReason = reason;
         }
     }

@@ -24,7 +24,7 @@ public final class SumsCommand extends FactsCommand {
                             ? "no sum yet: its present contents are not archived"
                             : "it was archived without a sum; use sha256sum");
         } else {
-            report.decoration(file.sumLine());
+            report.exactLines(file.sumLine());
             report.result(file);
         }
     }

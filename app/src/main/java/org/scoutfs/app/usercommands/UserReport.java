@@ -6,10 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.UserRequest;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.command.ShownWriter;
 import org.scoutfs.cli.output.Output;
 import org.scoutfs.cli.output.Row;
 import org.scoutfs.cli.progress.Progress;
 import org.scoutfs.cli.progress.ProgressOption;
+import org.scoutfs.cli.progress.WaitLine;
 import org.scoutfs.cli.system.Signals;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Counted;
@@ -95,15 +97,21 @@ final class UserReport implements AutoCloseable {
         rows.decoration(lines);
     }
 
+    /** Prints lines in a format that another program demands, with names byte for byte. */
+    synchronized void exactLines(String lines) {
+        if (!json) {
+            ShownWriter.exact(out).print(lines);
+        }
+    }
+
     synchronized void remark(String text) {
         out.flush();
-        err.println((ProgressOption.isTerminal(ProgressOption.STDERR) ? "\r\033[K" : "") + name + ": " + text);
-        err.flush();
+        WaitLine.println(err, name + ": " + text);
     }
 
     synchronized void failed(String path, Errno errno, String why) {
         failures++;
-        String text = "'" + FileState.printable(path) + "': " + why;
+        String text = "'" + path + "': " + why;
         remark(errno == Errno.ENOENT ? PastedText.explained(text) : text);
         result(to -> {
             to.text("path", path);

@@ -31,6 +31,7 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
@@ -303,7 +304,7 @@ public final class EmbeddedVolume implements Volume {
     public String name(long ino) {
         try {
             byte[] path = vfs.archiveQueries().inoPath(CALLER, ino, 0, 0).path();
-            return "/" + Volume.oneLine(NameText.decode(path));
+            return "/" + ShownText.of(NameText.decode(path));
         } catch (FsException e) {
             return "inode " + Long.toUnsignedString(ino);
         }

@@ -32,6 +32,7 @@ import org.scoutfs.fs.ArchiveContents.WaitingProgram;
 import org.scoutfs.ioctl.MailboxStep;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ShownText;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
@@ -353,7 +354,7 @@ public final class MountedVolume implements Volume {
     @Override
     public String name(long ino) {
         try {
-            return "/" + Volume.oneLine(ByteText.decode(root.inoPath(ino, 0, 0).path()));
+            return "/" + ShownText.of(ByteText.decode(root.inoPath(ino, 0, 0).path()));
         } catch (FsException e) {
             return "inode " + Long.toUnsignedString(ino);
         }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ProcessIdentity;
 import org.scoutfs.bulk.AttributeChange;
@@ -277,17 +276,10 @@ public interface Volume extends AutoCloseable {
     Space space() throws FsException;
 
     /**
-     * Returns a file's path from the root for messages, or {@code inode N} if it has none. Control characters are
-     * escaped.
+     * Returns a file's path from the root for messages, or {@code inode N} if it has none. It has passed
+     * {@link org.scoutfs.libc.ShownText}.
      */
     String name(long ino);
-
-    /** Escapes the control characters of a path as {@code \xNN}, and leaves all other bytes unchanged. */
-    static String oneLine(String path) {
-        return path.codePoints()
-                .mapToObj(c -> Character.isISOControl(c) ? "\\x%02x".formatted(c) : Character.toString(c))
-                .collect(Collectors.joining());
-    }
 
     /** Makes everything that was done through this mount durable. */
     void sync() throws FsException;

@@ -54,6 +54,10 @@ public final class EmptyWords {
     private static int checkAndRun(ParseResult parsed) {
         for (ParseResult at = parsed; at != null; at = at.hasSubcommand() ? at.subcommand() : null) {
             CommandLine line = at.commandSpec().commandLine();
+            if (at.isUsageHelpRequested()) {
+                // The help has colours on a terminal.
+                line.setOut(ShownWriter.exact(line.getOut()));
+            }
             for (PositionalParamSpec operand : at.matchedPositionals()) {
                 if (isEmptyAmong(operand.stringValues())) {
                     throw new ParameterException(line, text(operand.paramLabel(), operand));

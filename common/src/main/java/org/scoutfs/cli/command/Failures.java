@@ -7,13 +7,17 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.cli.value.BadValue;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.device.DeviceException;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -62,14 +66,16 @@ public final class Failures {
                     && !unmatched.getUnmatched().isEmpty()) {
                 err.println(PastedText.explained("scoutfs: unrecognized command: '"
                         + EmptyWords.given(unmatched.getUnmatched().getFirst()) + "'"));
-                line.usage(err);
+                line.usage(ShownWriter.exact(err));
             } else if (!String.valueOf(e.getMessage()).isEmpty()) {
                 err.println("scoutfs: " + EmptyWords.given(String.valueOf(e.getMessage())));
             }
             return FAILED;
         }
-        err.println(PastedText.explained(EmptyWords.given(mistake(e, name))));
-        err.println(wrapped("Try `" + name + " --help' or `" + name + " --usage' for more information."));
+        mistake(e, name).forEach(text -> err.println(PastedText.explained(EmptyWords.given(text))));
+        wrapped("Try `" + name + " --help' or `" + name + " --usage' for more information.")
+                .lines()
+                .forEach(err::println);
         return USAGE;
     }
 
@@ -77,15 +83,19 @@ public final class Failures {
      * A value that cannot be read has a line of its own, as the reference's commands print it, before the line of the
      * command.
      */
-    private static String mistake(ParameterException e, String name) {
+    private static List<String> mistake(ParameterException e, String name) {
         if (e.getCause() instanceof TypeConversionException value && e.getArgSpec() != null) {
             ArgSpec argument = e.getArgSpec();
             String which = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
             String expected = value instanceof BadValue bad ? ", expected " + bad.expected() : "";
-            return value.getMessage() + "\n" + name + ": invalid value for " + which + expected;
+            List<String> lines = new ArrayList<>(
+                    value instanceof BadValue bad ? bad.lines() : List.of(String.valueOf(value.getMessage())));
+            lines.add(name + ": invalid value for " + which + expected);
+            return lines;
         }
         String advice = Advice.of(e);
-        return name + ": " + e.getMessage() + (advice.isEmpty() ? "" : "\n" + name + ": " + advice);
+        String text = name + ": " + e.getMessage();
+        return advice.isEmpty() ? List.of(text) : List.of(text, name + ": " + advice);
     }
 
     /**
@@ -104,11 +114,27 @@ public final class Failures {
         return end < 0 ? text : text.substring(0, end) + "\n" + text.substring(end + 1);
     }
 
+    /** Returns a failure that is printed in several lines. In any other message, a newline is part of a name. */
+    public static FsException ofLines(Errno errno, List<String> lines, @Nullable Advice advice) {
+        String text = String.join("\n", lines.stream().map(ShownText::of).toList());
+        return new FsException(errno, text, new SeveralLines(advice));
+    }
+
+    private static final class SeveralLines extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        SeveralLines(@Nullable Advice advice) {
+            super(advice);
+        }
+    }
+
     public static int failed(Exception e, CommandLine line, ParseResult parsed) {
         PrintWriter err = line.getErr();
         Errno errno = errno(e);
         String text = e.getMessage();
-        if (text != null && !text.isEmpty() && !text.equals(errno.text())) {
+        if (text != null && e.getCause() instanceof SeveralLines) {
+            text.lines().forEach(err::println);
+        } else if (text != null && !text.isEmpty() && !text.equals(errno.text())) {
             err.println(isAboutNames(errno) ? PastedText.explained(text) : text);
         }
         String advice = Advice.of(e);

@@ -8,6 +8,7 @@ import ch.qos.logback.core.LayoutBase;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import org.scoutfs.host.MountIdent;
+import org.scoutfs.libc.ShownText;
 
 /** What a line looks like; made by the thread that logs, which knows its mount. */
 public final class LogLine extends LayoutBase<ILoggingEvent> {
@@ -17,10 +18,9 @@ public final class LogLine extends LayoutBase<ILoggingEvent> {
     /** Time, line, and the stack of a failure below it. */
     @Override
     public String doLayout(ILoggingEvent event) {
-        String line =
-                time(event) + " " + prefix(MountIdent.current(), event.getLevel()) + event.getFormattedMessage() + "\n";
+        String line = time(event) + " " + line(event) + "\n";
         IThrowableProxy failure = event.getThrowableProxy();
-        return failure == null ? line : line + ThrowableProxyUtil.asString(failure);
+        return failure == null ? line : line + ShownText.ofLines(ThrowableProxyUtil.asString(failure));
     }
 
     static String time(ILoggingEvent event) {
@@ -43,7 +43,6 @@ public final class LogLine extends LayoutBase<ILoggingEvent> {
 
     /** The whole line, without time, stack and newlines. */
     static String line(ILoggingEvent event) {
-        return prefix(MountIdent.current(), event.getLevel())
-                + event.getFormattedMessage().replace('\n', ' ');
+        return prefix(MountIdent.current(), event.getLevel()) + ShownText.of(event.getFormattedMessage());
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.math.BigInteger;
 import java.util.List;
+import org.scoutfs.libc.ShownText;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -89,7 +90,7 @@ final class JsonOutput implements Output {
     }
 
     /**
-     * Spells out what {@link ByteText} made of single bytes, so that it stays text on its way; they stand in strings
+     * Spells out what {@link ByteText} made of single bytes, and what a terminal would not show; both stand in strings
      * only. The generator may write the halves of a character in two calls: they go on in one.
      */
     private static final class NameBytes extends FilterWriter {
@@ -120,8 +121,8 @@ final class JsonOutput implements Output {
                     firstHalf = NONE;
                 } else if (Character.isHighSurrogate(c)) {
                     firstHalf = c;
-                } else if (Character.isLowSurrogate(c)) {
-                    text.append("\\u").append(Integer.toHexString(c));
+                } else if (c > '~' && !ShownText.isVisible(c)) {
+                    text.append("\\u").append("%04x".formatted((int) c));
                 } else {
                     text.append(c);
                 }

@@ -1,17 +1,18 @@
 package org.scoutfs.cli.output;
 
 import java.io.PrintWriter;
+import org.scoutfs.cli.command.ShownWriter;
 
 /** Where a command puts its records, in one form or another. One thread at a time. */
 public interface Output {
     /** JSON lines for {@code out}, which it never closes. */
     static Output json(PrintWriter out) {
-        return new JsonOutput(out);
+        return new JsonOutput(ShownWriter.exact(out));
     }
 
     /** As the reference's commands show it, or JSON lines. Never closes {@code out}. */
     static Output of(PrintWriter out, boolean json) {
-        return json ? new JsonOutput(out) : new TextOutput(out);
+        return json ? json(out) : new TextOutput(out);
     }
 
     void row(Row row);

@@ -1,6 +1,8 @@
 package org.scoutfs.cli.progress;
 
 import java.io.PrintWriter;
+import org.scoutfs.cli.command.ShownWriter;
+import org.scoutfs.libc.ShownText;
 
 /** A line that is rewritten in place on a terminal; elsewhere each text is a line of its own. Not thread-safe. */
 public final class LiveLine {
@@ -17,23 +19,23 @@ public final class LiveLine {
     /** Puts a text in the place of the last one. */
     public void show(String text) {
         if (terminal) {
-            out.print("\r" + text + "\033[K");
+            ShownWriter.exact(out).print("\r" + ShownText.of(text) + "\033[K");
         } else {
             out.println(text);
         }
         out.flush();
     }
 
-    /** Prints a line that stays, in the place of the one that does not. */
+    /** Prints lines that stay, in the place of the one that does not. */
     public void println(String text) {
-        out.println((terminal ? CLEAR : "") + text);
+        ShownWriter.exact(out).println((terminal ? CLEAR : "") + ShownText.ofLines(text));
         out.flush();
     }
 
     /** Takes the text away. */
     public void clear() {
         if (terminal) {
-            out.print(CLEAR);
+            ShownWriter.exact(out).print(CLEAR);
             out.flush();
         }
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Says what a command waits for. On a terminal one line tells from the first second on how long already. What is known
@@ -68,7 +69,7 @@ public final class WaitLine implements AutoCloseable {
 
     /** Prints a line that stays, in place of the one that says how long it waits, which comes again below. */
     public static void println(PrintWriter err, String text) {
-        new LiveLine(err, ProgressOption.isTerminal(ProgressOption.STDERR)).println(text);
+        new LiveLine(err, ProgressOption.isTerminal(ProgressOption.STDERR)).println(ShownText.of(text));
     }
 
     /** What is waited for. */

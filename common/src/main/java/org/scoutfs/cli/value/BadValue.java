@@ -1,5 +1,6 @@
 package org.scoutfs.cli.value;
 
+import java.util.List;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -9,12 +10,23 @@ import picocli.CommandLine.TypeConversionException;
 public final class BadValue extends TypeConversionException {
     private static final long serialVersionUID = 1L;
 
+    private final String[] lines;
     private final String expected;
 
     /** @param expected completes "expected ..." */
     public BadValue(String message, String expected) {
-        super(message);
+        this(List.of(message), expected);
+    }
+
+    public BadValue(List<String> lines, String expected) {
+        super(String.join("\n", lines));
+        this.lines = lines.toArray(String[]::new);
         this.expected = expected;
+    }
+
+    /** The lines of the message. A newline within one of them is a part of the value. */
+    public List<String> lines() {
+        return List.of(lines);
     }
 
     public String expected() {

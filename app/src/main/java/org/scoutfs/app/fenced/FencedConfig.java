@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
@@ -108,7 +109,9 @@ record FencedConfig(
         }
         byte[] bytes;
         try {
-            bytes = Files.readAllBytes(file);
+            bytes = LimitedInput.read(file, LimitedInput.SETTINGS_BYTES);
+        } catch (LimitedInput.TooLongException e) {
+            throw new Unusable("configuration file " + e.getMessage());
         } catch (IOException e) {
             throw new Unusable("configuration file " + name + " cannot be read");
         }

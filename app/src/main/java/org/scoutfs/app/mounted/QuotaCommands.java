@@ -13,6 +13,7 @@ import org.scoutfs.cli.output.ListingCommand;
 import org.scoutfs.cli.output.Output;
 import org.scoutfs.cli.progress.Progress;
 import org.scoutfs.cli.progress.ProgressOption;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -89,11 +90,15 @@ public final class QuotaCommands {
                 "  scoutfs quota-restore -p /mnt/archive < rules"
             })
     public static final class Restore extends ManyRules {
+        /** Enough for half a million rules. */
+        private static final int MAX_INPUT_BYTES = 32 << 20;
+
         @Override
         public Integer call() throws FsException, IOException {
             List<QuotaRule> rules;
             try {
-                rules = order.sorted(RuleText.parseAll(PastedText.decode(System.in.readAllBytes())));
+                byte[] text = LimitedInput.read(System.in, "standard input", MAX_INPUT_BYTES);
+                rules = order.sorted(RuleText.parseAll(PastedText.decode(text)));
             } catch (FsException e) {
                 throw shown(e);
             }
@@ -237,7 +242,8 @@ public final class QuotaCommands {
                     try {
                         step.apply(rule);
                     } catch (FsException e) {
-                        out().println("Failed to " + verb + " following rule:\n    " + RuleText.format(rule));
+                        out().println("Failed to " + verb + " following rule:");
+                        out().println("    " + RuleText.format(rule));
                         throw new FsException(e.errno(), "Error: " + Failures.text(e.errno()), e);
                     }
                     progress.add(1);

@@ -1,7 +1,6 @@
 package org.scoutfs.app.requestfiles;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -15,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.cli.command.EmptyWords;
 import org.scoutfs.cli.ioctl.FileCalls;
 import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -68,10 +68,7 @@ final class RequestFile {
             Path opened = file.inProc().toPath();
             int links = (Integer) Files.getAttribute(opened, "unix:nlink");
             String refusal = refusal(stat, links, early);
-            String text;
-            try (InputStream bytes = Files.newInputStream(opened)) {
-                text = PastedText.decode(bytes.readNBytes(refusal.isEmpty() ? MAX_BYTES : 0));
-            }
+            String text = refusal.isEmpty() ? PastedText.decode(LimitedInput.read(opened, MAX_BYTES)) : "";
             if (refusal.isEmpty() && !text.endsWith("\n")) {
                 Thread.sleep(OPEN_LINE_PAUSE);
             }
@@ -157,7 +154,7 @@ final class RequestFile {
         if (early) {
             return "the request was there before the service started. Save it again";
         }
-        if (Math.abs(file.ctime().seconds() - file.mtime().seconds()) > MAX_AGE_SECONDS) {
+        if (Math.abs((double) file.ctime().seconds() - file.mtime().seconds()) > MAX_AGE_SECONDS) {
             return "the request was written more than ten minutes before it arrived, so it may come from a copy or a"
                     + " restore. Open it and save it again";
         }

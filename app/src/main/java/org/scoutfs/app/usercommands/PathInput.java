@@ -14,6 +14,8 @@ import java.nio.file.LinkOption;
 import java.util.HexFormat;
 import java.util.List;
 import org.scoutfs.cli.command.DashArgument;
+import org.scoutfs.cli.value.LimitedInput;
+import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
@@ -79,7 +81,7 @@ public final class PathInput {
             }
             String entry =
                     utf16 ? line.toString() : NameText.decode(line.toString().getBytes(ISO_8859_1));
-            String path = nul ? entry : withoutBomAndCarriageReturn(entry);
+            String path = nul ? entry : meantPath(entry);
             if (!path.isEmpty() && !visitor.path(path)) {
                 return false;
             }
@@ -88,7 +90,7 @@ public final class PathInput {
         return true;
     }
 
-    private static void requirePath(int next, int length) throws FsException {
+    private static void requirePath(int next, int length) throws FsException, IOException {
         if (next == 0) {
             throw new FsException(
                     Errno.EINVAL,
@@ -96,16 +98,26 @@ public final class PathInput {
                             + " with a byte order mark, or as UTF-8");
         }
         if (length == MAX_PATH_BYTES) {
-            throw new FsException(
-                    Errno.EINVAL,
-                    "standard input is no list of paths: an entry has more than " + MAX_PATH_BYTES + " characters");
+            throw new LimitedInput.TooLongException(
+                    "standard input is no list of paths with a newline after each: an entry", MAX_PATH_BYTES);
         }
     }
 
-    /** Strips a byte order mark and a carriage return from a line, unless a file with exactly that name exists. */
-    private static String withoutBomAndCarriageReturn(String line) {
+    /**
+     * Returns the path that a line means; empty for a line of blanks. A file with exactly that name comes first. Blanks
+     * around a path are dropped only if that finds a file, because the line may name one that was removed.
+     */
+    private static String meantPath(String line) {
+        String stripped = PastedText.strip(line);
+        if (stripped.equals(line) || exists(line)) {
+            return line;
+        }
         String plain = line.substring(line.startsWith(BYTE_ORDER_MARK) ? 1 : 0);
         plain = plain.endsWith("\r") ? plain.substring(0, plain.length() - 1) : plain;
-        return plain.equals(line) || Files.exists(NameText.path(line), LinkOption.NOFOLLOW_LINKS) ? line : plain;
+        return exists(plain) || !(stripped.isEmpty() || exists(stripped)) ? plain : stripped;
+    }
+
+    private static boolean exists(String path) {
+        return Files.exists(NameText.path(path), LinkOption.NOFOLLOW_LINKS);
     }
 }

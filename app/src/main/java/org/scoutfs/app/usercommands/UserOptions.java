@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.cli.progress.ProgressOption;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
@@ -18,6 +20,11 @@ public final class UserOptions {
     public static final String FILES =
             "Name files or directories, or - to read paths from standard input, one per line. A"
                     + " directory stands for all files below it.";
+
+    /** The memory for a list that is read whole: enough for a million paths of 130 characters. */
+    private static final long MAX_LIST_BYTES = 256 << 20;
+
+    private static final int PATH_OVERHEAD_BYTES = 128;
 
     @Option(
             order = HelpLayout.SHARED,
@@ -41,7 +48,14 @@ public final class UserOptions {
     /** Returns the arguments, with {@code -} replaced by the paths from standard input. */
     List<Path> paths(List<String> arguments) throws FsException, IOException {
         List<Path> paths = new ArrayList<>();
-        PathInput.forEachTree(arguments, nul, System.in, path -> paths.add(NameText.path(path)));
+        AtomicLong bytes = new AtomicLong();
+        PathInput.forEachTree(arguments, nul, System.in, path -> {
+            if (bytes.addAndGet(path.length() + PATH_OVERHEAD_BYTES) > MAX_LIST_BYTES) {
+                throw new LimitedInput.TooLongException(
+                        "in memory, the list of " + paths.size() + " paths on standard input", MAX_LIST_BYTES);
+            }
+            return paths.add(NameText.path(path));
+        });
         return paths;
     }
 

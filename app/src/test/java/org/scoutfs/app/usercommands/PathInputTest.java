@@ -43,6 +43,16 @@ class PathInputTest {
     }
 
     @Test
+    void blanksAreDroppedUnlessTheyMayBelongToTheName() throws Exception {
+        Files.createFile(dir.resolve("a"));
+        Files.createFile(dir.resolve("b"));
+        Files.createFile(dir.resolve("b "));
+        String list = " \t\r\n @a \r\n@b \r\n@removed \n".replace("@", dir + "/");
+
+        assertThat(read(list.getBytes(UTF_8), false)).containsExactly(dir + "/a", dir + "/b ", dir + "/removed ");
+    }
+
+    @Test
     void whatAListedDirectoryHasIsLeftOut() throws Exception {
         Files.createDirectories(dir.resolve("d/sub"));
         for (String name : List.of("d.txt", "d/f", "d/sub/g")) {

@@ -1,4 +1,4 @@
-/** Values as people type and paste them: sizes, numbers, times and spans of time. */
+/** Values as people type and paste them: sizes, numbers, times and spans of time, and files up to a limit. */
 @NullMarked
 package org.scoutfs.cli.value;
 

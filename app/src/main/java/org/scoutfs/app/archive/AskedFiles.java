@@ -2,13 +2,17 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.past.EarlierFile;
@@ -126,30 +130,53 @@ final class AskedFiles implements EarlierFiles {
     }
 
     @Override
-    public void names(long directory, Names names) throws FsException, IOException {
+    public Names names(long directory, BiPredicate<byte[], Long> wanted) {
         for (int i = 0; i < found.way().size() - 1; i++) {
             if (found.way().get(i).ino() == directory) {
                 EarlierFile next = found.way().get(i + 1);
-                names.name(next.step().name(), next.ino());
-                return;
+                Deque<Name> only = new ArrayDeque<>(List.of(new Name(next.step().name(), next.ino())));
+                return only::poll;
             }
         }
-        List<Step> way = known(directory).steps;
-        for (long position = 0; position != -1; ) {
-            Page page = agent.list(found.state(), way, position);
-            for (EarlierFile file : page.files()) {
-                List<Step> steps = new ArrayList<>(way);
-                steps.add(file.step());
-                known.put(file.ino(), new Known(file, found.state(), steps, Outcome.EXACT));
-                boolean goOn = names.name(file.step().name(), file.ino());
-                if (!cold.contains(file.ino())) {
-                    known.remove(file.ino());
-                }
-                if (!goOn) {
-                    return;
-                }
+        return new Listing(known(directory).steps);
+    }
+
+    /** Asks for a directory page by page, and keeps a file {@link #known} until the next one is taken. */
+    private final class Listing implements Names {
+        private final List<Step> way;
+        private final Deque<EarlierFile> left = new ArrayDeque<>();
+        private long position;
+        private long lastIno;
+
+        Listing(List<Step> way) {
+            this.way = way;
+        }
+
+        @Override
+        public @Nullable Name next() throws FsException, IOException {
+            close();
+            while (left.isEmpty() && position != -1) {
+                Page page = agent.list(found.state(), way, position);
+                left.addAll(page.files());
+                position = page.next();
             }
-            position = page.next();
+            EarlierFile file = left.poll();
+            if (file == null) {
+                return null;
+            }
+            List<Step> steps = new ArrayList<>(way);
+            steps.add(file.step());
+            known.put(file.ino(), new Known(file, found.state(), steps, Outcome.EXACT));
+            lastIno = file.ino();
+            return new Name(file.step().name(), file.ino());
+        }
+
+        @Override
+        public void close() {
+            if (!cold.contains(lastIno)) {
+                known.remove(lastIno);
+            }
+            lastIno = 0;
         }
     }
 

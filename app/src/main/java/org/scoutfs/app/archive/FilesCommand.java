@@ -1,24 +1,18 @@
 package org.scoutfs.app.archive;
 
-import com.google.errorprone.annotations.MustBeClosed;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
-import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -135,60 +129,34 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
      */
     final void forEachFile(Action action) throws FsException, IOException, InterruptedException {
         for (Path path : named) {
-            if (!isDirectoryOfVolume(path) || !new SurveyedFiles(action, this::failed).walk(path)) {
-                visit(path, true, action);
+            if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                visit(path, action);
+            } else if (!isOfVolume(path) || !new SurveyedFiles(action, this::failed).walk(path)) {
+                new ListedFiles(target.mountPath(), this::failed).walk(path, action);
             }
         }
     }
 
-    private boolean isDirectoryOfVolume(Path path) {
+    private boolean isOfVolume(Path path) {
         try {
-            return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && target.ino(path) != 0;
+            return target.ino(path) != 0;
         } catch (FsException e) {
             return false;
         }
     }
 
-    private void visit(Path path, boolean isNamed, Action action)
-            throws FsException, IOException, InterruptedException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            visitAll(path, action);
-        } else if (isNamed || Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-            long ino;
-            try {
-                ino = target.ino(path);
-            } catch (FsException e) {
-                if (isNamed && named.size() == 1) {
-                    throw e;
-                }
-                failed(Failures.reason(e));
-                return;
-            }
-            action.on(path, ino);
-        }
-    }
-
-    private void visitAll(Path directory, Action action) throws FsException, IOException, InterruptedException {
-        try (DirectoryStream<Path> entries = list(directory)) {
-            for (Path entry : entries) {
-                visit(entry, false, action);
-            }
-        } catch (DirectoryIteratorException e) {
-            failed("cannot list " + NameText.of(directory) + ": " + Reason.of(Objects.requireNonNull(e.getCause())));
-        }
-    }
-
-    /**
-     * Opens a directory. It fails with the same exception as the stream's iterator, because the caller treats an
-     * {@link IOException} as a failure of the store.
-     */
-    @MustBeClosed
-    private static DirectoryStream<Path> list(Path directory) {
+    private void visit(Path file, Action action) throws FsException, IOException, InterruptedException {
+        long ino;
         try {
-            return Files.newDirectoryStream(directory);
-        } catch (IOException e) {
-            throw new DirectoryIteratorException(e);
+            ino = target.ino(file);
+        } catch (FsException e) {
+            if (named.size() == 1) {
+                throw e;
+            }
+            failed(Failures.reason(e));
+            return;
         }
+        action.on(file, ino);
     }
 
     private void failed(String problem) {

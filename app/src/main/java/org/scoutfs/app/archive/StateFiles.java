@@ -2,16 +2,17 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
+import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.past.ExpiredSum;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.restore.ContentsAhead;
@@ -85,52 +86,73 @@ final class StateFiles implements EarlierFiles {
     }
 
     @Override
-    public void names(long directory, Names names) throws FsException, IOException {
-        names(directory, (_, _) -> true, names);
+    public Names names(long directory, BiPredicate<byte[], Long> wanted) {
+        return new Listing(directory, wanted);
     }
 
-    @Override
-    public void names(long directory, BiPredicate<byte[], Long> wanted, Names names) throws FsException, IOException {
-        List<Entry> files = new ArrayList<>();
-        plan.lookup().entries(directory, entry -> {
-            if (entry.type() == DirentType.DIRECTORY.code()) {
-                return names(directory, files, wanted, names) && names.name(entry.name(), plan.ino(directory, entry));
-            }
-            files.add(entry);
-            return files.size() < WINDOW || names(directory, files, wanted, names);
-        });
-        boolean _ = names(directory, files, wanted, names);
-    }
+    /** Lists a directory in batches. A batch ends before a subdirectory, so only one at a time reads ahead. */
+    private final class Listing implements Names {
+        private final long directory;
+        private final BiPredicate<byte[], Long> wanted;
+        private final Deque<Entry> batch = new ArrayDeque<>();
+        private CatalogLookup.@Nullable Cursor cursor;
 
-    /**
-     * Passes a batch of entries that are not directories to the visitor, and clears the list. Returns whether to
-     * continue.
-     */
-    private boolean names(long directory, List<Entry> files, BiPredicate<byte[], Long> wanted, Names names)
-            throws FsException, IOException {
-        SequencedMap<Long, Choice> chosen = new LinkedHashMap<>();
-        try {
-            for (Entry entry : files) {
-                long ino = plan.ino(directory, entry);
-                Optional.ofNullable(plan.file(ino))
-                        .filter(file ->
-                                wanted.test(entry.name(), file.inode().item().size()))
-                        .ifPresent(file -> chosen.put(ino, file));
-            }
-        } catch (FsException | IOException e) {
-            // The error recurs when that file is restored, and the other files are still restored.
+        Listing(long directory, BiPredicate<byte[], Long> wanted) {
+            this.directory = directory;
+            this.wanted = wanted;
         }
-        try (ContentsAhead contents = new ContentsAhead(plan.stores(), chosen)) {
-            ahead = contents;
-            for (Entry entry : files) {
-                if (!names.name(entry.name(), plan.ino(directory, entry))) {
-                    return false;
-                }
+
+        @Override
+        public @Nullable Name next() throws FsException, IOException {
+            if (batch.isEmpty()) {
+                readBatch();
             }
-            return true;
-        } finally {
-            ahead = null;
-            files.clear();
+            Entry entry = batch.poll();
+            if (entry == null || isDirectory(entry)) {
+                close();
+            }
+            return entry == null ? null : new Name(entry.name(), plan.ino(directory, entry));
+        }
+
+        private void readBatch() throws FsException, IOException {
+            close();
+            if (cursor == null) {
+                cursor = plan.lookup().cursor(directory);
+            }
+            Entry entry = cursor.next();
+            while (entry != null) {
+                batch.add(entry);
+                entry = isDirectory(entry) || batch.size() == WINDOW ? null : cursor.next();
+            }
+            ahead = new ContentsAhead(plan.stores(), chosen());
+        }
+
+        private SequencedMap<Long, Choice> chosen() {
+            SequencedMap<Long, Choice> chosen = new LinkedHashMap<>();
+            try {
+                for (Entry entry : batch) {
+                    long ino = plan.ino(directory, entry);
+                    Choice file = isDirectory(entry) ? null : plan.file(ino);
+                    if (file != null && wanted.test(entry.name(), file.inode().item().size())) {
+                        chosen.put(ino, file);
+                    }
+                }
+            } catch (FsException | IOException e) {
+                // The error recurs when that file is restored, and the other files are still restored.
+            }
+            return chosen;
+        }
+
+        private static boolean isDirectory(Entry entry) {
+            return entry.type() == DirentType.DIRECTORY.code();
+        }
+
+        @Override
+        public void close() {
+            if (ahead != null) {
+                ahead.close();
+                ahead = null;
+            }
         }
     }
 
@@ -153,7 +175,8 @@ final class StateFiles implements EarlierFiles {
             throw new DamagedObjectException(
                     chosen.outcome() == Outcome.ABSENT
                             ? chosen.outcome().text()
-                            : "it was not archived yet in that state; try a later time with --at"
+                            : "it was not archived yet in that state, or a rule has 'archive = false'; without such a"
+                                    + " rule, try a later time with --at"
                                     + (plan.stores().inheritances().isEmpty()
                                             ? ""
                                             : ". If a retired store had it, run 'scoutfs archive verify --all"

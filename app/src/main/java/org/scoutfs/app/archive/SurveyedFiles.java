@@ -38,7 +38,7 @@ final class SurveyedFiles {
     /**
      * Visits the files below a directory.
      *
-     * @return false if nothing was visited, and the caller must walk the tree with ordinary system calls
+     * @return false if nothing was visited, and the caller must walk the tree with {@link ListedFiles}
      */
     boolean walk(Path top) throws FsException, IOException, InterruptedException {
         IoctlFile directory;

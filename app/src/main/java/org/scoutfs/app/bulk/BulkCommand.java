@@ -128,7 +128,10 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
     public final synchronized void failed(String path, Errno errno, String more) {
         failures++;
         kinds.add(errno);
-        String text = "'" + path + "': " + (more.isEmpty() ? "" : more + ": ") + Failures.text(errno);
+        // Exceptions without an errno come as EIO, which would blame a device.
+        String why =
+                more.isEmpty() ? Failures.text(errno) : errno == Errno.EIO ? more : more + ": " + Failures.text(errno);
+        String text = "'" + path + "': " + why;
         WaitLine.println(spec.commandLine().getErr(), spec.name() + ": " + text);
     }
 

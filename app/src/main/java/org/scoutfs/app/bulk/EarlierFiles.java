@@ -19,11 +19,16 @@ public interface EarlierFiles {
      */
     record Inode(FileStat stat, List<Xattr> xattrs, byte @Nullable [] target, boolean retention) {}
 
-    /** Receives the names in a directory. */
-    @FunctionalInterface
-    interface Names {
-        /** @return whether to go on */
-        boolean name(byte[] name, long ino) throws FsException, IOException;
+    record Name(byte[] name, long ino) {}
+
+    /** The names in a directory. The inode of a name can be asked for until the next call. */
+    interface Names extends AutoCloseable {
+        /** Returns null after the last one. */
+        @Nullable
+        Name next() throws FsException, IOException;
+
+        @Override
+        default void close() {}
     }
 
     /** Contents of one file; zeros where it has holes. */
@@ -36,15 +41,10 @@ public interface EarlierFiles {
     @Nullable
     Inode inode(long ino) throws FsException, IOException;
 
-    void names(long directory, Names names) throws FsException, IOException;
-
     /**
-     * Visits the names in a directory. It reads ahead the contents of only those files whose names and sizes
-     * {@code wanted} accepts.
+     * Lists a directory. It reads ahead the contents of only those files whose names and sizes {@code wanted} accepts.
      */
-    default void names(long directory, BiPredicate<byte[], Long> wanted, Names names) throws FsException, IOException {
-        names(directory, names);
-    }
+    Names names(long directory, BiPredicate<byte[], Long> wanted);
 
     /** Returns the records of the contents that a file gets; none if they are not known. */
     default List<ArchiveRecord> records(long ino) throws FsException, IOException {

@@ -1,7 +1,9 @@
 package org.scoutfs.app.bulk;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -10,6 +12,7 @@ import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 
 /**
  * Names what a restored tree has and its state has not, and moves it aside if that is wanted. It deletes and replaces
@@ -59,6 +62,42 @@ final class LaterNames implements AutoCloseable {
         }
     }
 
+    /**
+     * Throws if the directory for later names is one that the state has too: they would mix with restored names.
+     *
+     * @param name under which the inode is restored; empty if the top gets its entries
+     */
+    void requireNewDirectory(EarlierFiles files, byte[] name, long ino) throws FsException, IOException {
+        String path = mode.aside();
+        if (path == null) {
+            return;
+        }
+        Path tree = NameText.path(into).toRealPath().resolve(NameText.path(ByteText.decode(name)));
+        Path real = NameText.path(path).toRealPath();
+        long at = real.startsWith(tree) ? ino : 0;
+        for (int i = tree.getNameCount(); at != 0 && i < real.getNameCount(); i++) {
+            at = child(files, at, ByteText.encode(NameText.of(real.getName(i))));
+        }
+        if (at != 0) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "later names cannot be moved into '" + path + "', which is restored too",
+                    new Advice("give --move-later a new directory"));
+        }
+    }
+
+    /** Returns the inode of a name in a directory of the state; 0 if there is none. */
+    private static long child(EarlierFiles files, long directory, byte[] name) throws FsException, IOException {
+        try (EarlierFiles.Names names = files.names(directory, (_, _) -> false)) {
+            for (EarlierFiles.Name each = names.next(); each != null; each = names.next()) {
+                if (Arrays.equals(each.name(), name)) {
+                    return each.ino();
+                }
+            }
+            return 0;
+        }
+    }
+
     private boolean isOnTheWay(Calls.Found directory) {
         return wayAside.stream().anyMatch(directory::isSame);
     }
@@ -76,10 +115,11 @@ final class LaterNames implements AutoCloseable {
         try (SortedLines known = new SortedLines(MEMORY_BYTES)) {
             known.add(line(DOT));
             known.add(line(DOTS));
-            files.names(ino, (_, _) -> false, (name, _) -> {
-                known.add(line(name));
-                return true;
-            });
+            try (EarlierFiles.Names names = files.names(ino, (_, _) -> false)) {
+                for (EarlierFiles.Name each = names.next(); each != null; each = names.next()) {
+                    known.add(line(each.name()));
+                }
+            }
             for (List<Calls.Name> some = calls.names(dir);
                     !some.isEmpty() && !report.isStopped();
                     some = calls.names(dir)) {

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.cli.system.DepthFirstWalk;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.fs.Modes;
@@ -28,6 +31,7 @@ final class LocalSource implements AutoCloseable {
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment small = PageMemory.allocate(arena, SMALL_BYTES + 1L);
     private final CopyTask task;
+    private final DepthFirstWalk walk = new DepthFirstWalk();
 
     LocalSource(CopyTask task) {
         this.task = task;
@@ -36,9 +40,12 @@ final class LocalSource implements AutoCloseable {
     /** Something in an open directory, with the way there for whoever is told of a failure. */
     private record Place(int dir, @Nullable Place above, byte[] name) {
         String text() {
-            String own = ByteText.decode(name);
-            String start = above == null ? "" : above.text();
-            return above == null ? own : start.endsWith("/") ? start + own : start + "/" + own;
+            Deque<String> names = new ArrayDeque<>();
+            for (Place at = this; at != null; at = at.above) {
+                String own = ByteText.decode(at.name);
+                names.push(names.isEmpty() || own.endsWith("/") ? own : own + "/");
+            }
+            return String.join("", names);
         }
     }
 
@@ -54,18 +61,15 @@ final class LocalSource implements AutoCloseable {
     void copy(byte[] path, byte[] as) {
         List<Seen> seen = new ArrayList<>();
         stat(new Place(Calls.HERE, null, path), as, 0, seen);
-        merge(seen, true);
+        compare(seen, true).forEach(this::take);
+        walk.run();
     }
 
     /** Copies everything in a directory. */
     void copyAll(Path directory) throws FsException {
         Place place = new Place(Calls.HERE, null, ByteText.encode(NameText.of(directory)));
-        int fd = task.calls().openDirectory(place.dir, place.name);
-        try {
-            walk(place, fd, true);
-        } finally {
-            Calls.close(fd);
-        }
+        walk.enter(new Directory(place, task.calls().openDirectory(place.dir, place.name), true, null));
+        walk.run();
     }
 
     /** @param type if that is all that has to be known, else 0 */
@@ -86,28 +90,34 @@ final class LocalSource implements AutoCloseable {
         }
     }
 
-    /** @param exists whether there may be something already: asks first, and reads only what is missing */
-    private void merge(List<Seen> seen, boolean exists) {
-        if (seen.isEmpty()) {
-            return;
-        }
+    /** @param outcome of the comparison with the target */
+    private record Compared(Seen seen, int outcome) {}
+
+    /** @param exists whether there may be something already: asks first, so that only what is missing is read */
+    private List<Compared> compare(List<Seen> seen, boolean exists) {
         // what is verified is read in any case, and the target finds out what is there
-        int[] outcomes = exists && !task.target().verifies()
+        int[] outcomes = exists && !seen.isEmpty() && !task.target().verifies()
                 ? task.target().compare(seen.stream().map(Seen::item).toList())
                 : seen.stream().mapToInt(_ -> Outcome.MISSING).toArray();
+        List<Compared> compared = new ArrayList<>();
         for (int i = 0; i < outcomes.length && !task.report().isStopped(); i++) {
-            Seen each = seen.get(i);
-            if (each.type == Modes.S_IFDIR) {
-                directory(each.place, each.item.name(), outcomes[i] != Outcome.MISSING);
-            } else if (outcomes[i] == Outcome.SAME) {
-                task.target().kept(each.item);
-            } else {
-                put(each.place, each.item, each.type == Modes.S_IFREG);
-            }
+            compared.add(new Compared(seen.get(i), outcomes[i]));
+        }
+        return compared;
+    }
+
+    private void take(Compared next) {
+        Seen each = next.seen;
+        if (each.type == Modes.S_IFDIR) {
+            enter(each.place, each.item.name(), next.outcome != Outcome.MISSING);
+        } else if (next.outcome == Outcome.SAME) {
+            task.target().kept(each.item);
+        } else {
+            put(each.place, each.item, each.type == Modes.S_IFREG);
         }
     }
 
-    private void directory(Place place, byte[] as, boolean exists) {
+    private void enter(Place place, byte[] as, boolean exists) {
         int fd = -1;
         try {
             fd = task.calls().openDirectory(place.dir, place.name);
@@ -116,8 +126,8 @@ final class LocalSource implements AutoCloseable {
                 Item item = Item.bare(as, found.stat(), found.device())
                         .withXattrs(task.calls().xattrs(fd));
                 task.target().enter(as);
-                walk(place, fd, exists);
-                task.target().leave(task.report().isStopped() ? null : item);
+                walk.enter(new Directory(place, fd, exists, item));
+                fd = -1;
             }
         } catch (FsException e) {
             task.report().failed(place.text(), e);
@@ -126,23 +136,59 @@ final class LocalSource implements AutoCloseable {
         }
     }
 
-    private void walk(Place dir, int fd, boolean exists) {
-        try {
-            List<Calls.Name> names = task.calls().names(fd);
-            while (!names.isEmpty() && !task.report().isStopped()) {
+    /** A directory that is being copied. It owns its descriptor. */
+    private final class Directory implements DepthFirstWalk.Level {
+        private final Place place;
+        private final int fd;
+        private final boolean exists;
+        private final Deque<Compared> left = new ArrayDeque<>();
+        private final @Nullable Item item;
+
+        /** @param item null if only its entries are copied */
+        Directory(Place place, int fd, boolean exists, @Nullable Item item) {
+            this.place = place;
+            this.fd = fd;
+            this.exists = exists;
+            this.item = item;
+        }
+
+        @Override
+        public boolean step() {
+            if (task.report().isStopped() || left.isEmpty() && !readNames()) {
+                if (item != null) {
+                    task.target().leave(task.report().isStopped() ? null : item);
+                }
+                return false;
+            }
+            if (!left.isEmpty()) {
+                take(left.remove());
+            }
+            return true;
+        }
+
+        /** Returns false at the end of the directory. */
+        private boolean readNames() {
+            try {
+                List<Calls.Name> names = task.calls().names(fd);
                 List<Seen> seen = new ArrayList<>();
                 for (Calls.Name each : names) {
                     String name = ByteText.decode(each.name());
                     if (!name.equals(".") && !name.equals("..")) {
                         // in a new directory nothing is compared
-                        stat(new Place(fd, dir, each.name()), each.name(), exists ? 0 : each.type(), seen);
+                        stat(new Place(fd, place, each.name()), each.name(), exists ? 0 : each.type(), seen);
                     }
                 }
-                merge(seen, exists);
-                names = task.calls().names(fd);
+                left.addAll(compare(seen, exists));
+                return !names.isEmpty();
+            } catch (FsException e) {
+                task.report().failed(place.text(), e);
+                return false;
             }
-        } catch (FsException e) {
-            task.report().failed(dir.text(), e);
+        }
+
+        @Override
+        public void leave() {
+            Calls.close(fd);
         }
     }
 
@@ -187,6 +233,7 @@ final class LocalSource implements AutoCloseable {
 
     @Override
     public void close() {
+        walk.close();
         arena.close();
     }
 }

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.FuseAccess;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -16,6 +15,7 @@ import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.cli.system.DepthFirstWalk;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -114,14 +114,20 @@ final class RestoredTree implements AutoCloseable {
 
     /** Restores an inode, and all that is in it, under this name. Without a name, only what is in it. */
     void restore(byte[] name, long ino) throws FsException {
+        try {
+            later.requireNewDirectory(files, name, ino);
+        } catch (IOException e) {
+            throw new FsException(Errno.EIO, "cannot check the directory of --move-later: " + Reason.of(e), e);
+        }
         Directory dir = new Directory(
                 top, "", attributes.handsOnAcl(top), calls.stat(top).stat().ino(), null);
-        try {
+        try (DepthFirstWalk walk = new DepthFirstWalk()) {
             if (name.length == 0) {
-                attempt(into, () -> restoreNames(dir, ino, true));
+                walk.enter(new Filling(walk, dir, ino, true, null));
             } else {
-                restore(dir, name, ino);
+                restore(walk, dir, name, ino);
             }
+            walk.run();
             cold.await();
         } finally {
             cutLinks.values().forEach(link -> notes.accept(NameNote.CUT_LINK, link.path));
@@ -133,8 +139,8 @@ final class RestoredTree implements AutoCloseable {
         return into + "/" + dir.pathOf(name);
     }
 
-    private void restore(Directory dir, byte[] name, long ino) {
-        String object = attempt(shown(dir, name), () -> restoreOne(dir, name, ino));
+    private void restore(DepthFirstWalk walk, Directory dir, byte[] name, long ino) {
+        String object = attempt(shown(dir, name), () -> restoreOne(walk, dir, name, ino));
         if (object != null) {
             cold.add(object, () -> attempt(shown(dir, name), () -> restoreLater(dir, name, ino)));
         }
@@ -149,21 +155,26 @@ final class RestoredTree implements AutoCloseable {
     private @Nullable String attempt(String path, Step step) {
         try {
             step.run();
-        } catch (FsException e) {
-            if (e.errno() == Errno.ENOSPC || e.errno() == Errno.EROFS || e.errno() == Errno.ENXIO) {
-                report.hopeless(path, e.errno());
-            } else {
-                report.failed(path, e.errno(), Reason.of(e).equals(e.errno().text()) ? "" : Reason.of(e));
-            }
         } catch (ColdObjectException e) {
             return e.name();
-        } catch (IOException e) {
-            report.failed(path, Errno.EIO, Reason.of(e));
+        } catch (FsException | IOException e) {
+            failed(path, e);
         }
         return null;
     }
 
-    private void restoreOne(Directory dir, byte[] name, long ino) throws FsException, IOException {
+    private void failed(String path, Exception e) {
+        Errno errno = e instanceof FsException known ? known.errno() : Errno.EIO;
+        if (errno == Errno.ENOSPC || errno == Errno.EROFS || errno == Errno.ENXIO) {
+            report.hopeless(path, errno);
+        } else {
+            report.failed(path, errno, Reason.of(e).equals(errno.text()) ? "" : Reason.of(e));
+        }
+    }
+
+    /** Restores a file, or enters a directory into the walk. */
+    private void restoreOne(DepthFirstWalk walk, Directory dir, byte[] name, long ino)
+            throws FsException, IOException {
         EarlierFiles.Inode inode = files.inode(ino);
         if (inode == null) {
             throw new FsException(Errno.ENOENT, "the catalog does not know it");
@@ -174,7 +185,7 @@ final class RestoredTree implements AutoCloseable {
         Item item = Item.bare(name, inode.stat(), DEVICE).withXattrs(KeptXattrs.of(inode.xattrs()));
         Directory in = makeWay(dir, item);
         if (inode.stat().isDirectory()) {
-            directory(in, item, ino);
+            directory(walk, in, item, ino);
         } else {
             Item whole = inode.target() == null ? item : item.withData(MemorySegment.ofArray(inode.target()));
             file(in, whole, ino, inode.retention());
@@ -210,11 +221,12 @@ final class RestoredTree implements AutoCloseable {
             if (calls.stat(fd).stat().ino() != was.ino) {
                 throw new IOException("its directory was replaced meanwhile; repeat the command");
             }
-            try {
+            try (DepthFirstWalk walk = new DepthFirstWalk()) {
                 if (was.restored != null) {
                     allowFilling(fd);
                 }
-                restoreOne(new Directory(fd, was.path, was.handsOnAcl, was.ino, was.restored), name, ino);
+                restoreOne(walk, new Directory(fd, was.path, was.handsOnAcl, was.ino, was.restored), name, ino);
+                walk.run();
             } finally {
                 if (was.restored != null) {
                     attributes.apply(fd, was.restored, List.of());
@@ -225,25 +237,74 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    private void restoreNames(Directory dir, long ino, boolean existed) throws FsException, IOException {
-        if (existed && mode.listsLater()) {
-            attempt(into + "/" + dir.path, () -> later.find(dir.fd, dir.path, files, ino));
+    /** A directory whose names are being restored. It owns the descriptor, unless it is the top. */
+    private final class Filling implements DepthFirstWalk.Level {
+        private final DepthFirstWalk walk;
+        private final Directory dir;
+        private final @Nullable FileStat stat;
+        private final EarlierFiles.Names names;
+        private boolean listed = true;
+
+        /** @param stat the directory's attributes in the state; null for the top */
+        Filling(DepthFirstWalk walk, Directory dir, long ino, boolean existed, @Nullable FileStat stat) {
+            this.walk = walk;
+            this.dir = dir;
+            this.stat = stat;
+            if (existed && mode.listsLater()) {
+                attempt(into + "/" + dir.path, () -> later.find(dir.fd, dir.path, files, ino));
+            }
+            this.names = files.names(ino, (child, size) -> {
+                FileStat there = existed ? statIfThere(dir, child) : null;
+                return !mode.dryRun() && (there == null || mode.force() && there.size() != size);
+            });
         }
-        BiPredicate<byte[], Long> needsContents = (child, size) -> {
-            FileStat there = existed ? statIfThere(dir, child) : null;
-            return !mode.dryRun() && (there == null || mode.force() && there.size() != size);
-        };
-        files.names(ino, needsContents, (child, childIno) -> {
-            restore(dir, child, childIno);
-            return !report.isStopped();
-        });
+
+        @Override
+        public boolean step() {
+            try {
+                EarlierFiles.Name next = report.isStopped() ? null : names.next();
+                if (next != null) {
+                    restore(walk, dir, next.name(), next.ino());
+                }
+                return next != null;
+            } catch (FsException | IOException e) {
+                failed(path(), e);
+                listed = false;
+                return false;
+            }
+        }
+
+        private String path() {
+            return dir.path.isEmpty() ? into : into + "/" + dir.path.substring(0, dir.path.length() - 1);
+        }
+
+        @Override
+        public void leave() {
+            names.close();
+            if (stat == null) {
+                return;
+            }
+            try {
+                if (dir.restored != null) {
+                    attributes.apply(dir.fd, stat, List.of());
+                }
+                if (listed) {
+                    made.add(stat, false);
+                }
+            } catch (FsException e) {
+                failed(path(), e);
+            } finally {
+                Calls.close(dir.fd);
+            }
+        }
     }
 
-    private void directory(Directory parent, Item item, long ino) throws FsException, IOException {
+    private void directory(DepthFirstWalk walk, Directory parent, Item item, long ino)
+            throws FsException {
         if (mode.dryRun() && statIfThere(parent, item.name()) == null) {
             notes.accept(NameNote.MISSING, shown(parent, item.name()));
-            restoreNames(new Directory(MISSING, parent.pathOf(item.name()) + "/", false, 0, null), ino, false);
-            made.add(item.stat(), false);
+            Directory missing = new Directory(MISSING, parent.pathOf(item.name()) + "/", false, 0, null);
+            walk.enter(new Filling(walk, missing, ino, false, item.stat()));
             return;
         }
         boolean created = !mode.dryRun() && calls.mkdirIfFree(parent.fd, item.name(), OWNER_ALL);
@@ -272,14 +333,8 @@ final class RestoredTree implements AutoCloseable {
                     attributes.handsOnAcl(fd),
                     there.ino(),
                     resets ? item.stat() : null);
-            try {
-                restoreNames(dir, ino, !created);
-            } finally {
-                if (resets) {
-                    attributes.apply(fd, item.stat(), List.of());
-                }
-            }
-            made.add(item.stat(), false);
+            walk.enter(new Filling(walk, dir, ino, !created, item.stat()));
+            fd = MISSING;
         } finally {
             Calls.close(fd);
         }
@@ -401,7 +456,7 @@ final class RestoredTree implements AutoCloseable {
         } else if (outdated == null && outcome != Outcome.EXACT) {
             throw new IOException(outcome.text());
         }
-        if (outdated != null || mode.dryRun()) {
+        if (outdated != null || mode.dryRun() || there != null && mode.exact()) {
             notes.accept(outdated != null ? outdated : there == null ? NameNote.MISSING : NameNote.REPLACED, path);
         }
         if (there != null && mode.exact()) {

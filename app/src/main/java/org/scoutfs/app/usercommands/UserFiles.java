@@ -43,7 +43,10 @@ final class UserFiles {
     private static final int MAX_ANSWER_BYTES = 4 << 20;
 
     private static final int MAX_BATCH_CHARS = 1 << 20;
+
+    /** A longer path is not put into a batch, but opened by itself. */
     private static final int MAX_PATH_CHARS = 16 << 10;
+
 
     private static final Pattern DOT = Pattern.compile("(?<![^/])\\./");
 
@@ -82,7 +85,8 @@ final class UserFiles {
      */
     void add(String path) throws FsException {
         if (path.length() > MAX_PATH_CHARS) {
-            failed(path, Errno.ENAMETOOLONG);
+            flush();
+            open(path);
             return;
         }
         batch.add(path);
@@ -171,8 +175,8 @@ final class UserFiles {
     private void open(String path) throws FsException {
         BasicFileAttributes found;
         IoctlFile file;
-        try {
-            found = Files.readAttributes(NameText.path(path), BasicFileAttributes.class);
+        try (IoctlFile pinned = IoctlFile.open(path, OpenFlags.O_PATH)) {
+            found = Files.readAttributes(pinned.inProc().toPath(), BasicFileAttributes.class);
             if (found.isOther()) {
                 failed(path, Errno.ENXIO);
                 return;

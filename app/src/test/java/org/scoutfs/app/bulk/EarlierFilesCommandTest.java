@@ -10,11 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,6 @@ import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.cli.output.ByteText;
-import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import picocli.CommandLine;
 
@@ -125,6 +127,28 @@ class EarlierFilesCommandTest implements EarlierFiles {
     }
 
     @Test
+    void aRollbackNamesWhatItOverwrites() throws IOException {
+        changeAll();
+
+        assertThat(restore("--force")).as(output).isZero();
+        assertThat(output).contains("restored '" + top + "/text': it differs").doesNotContain(top + "/b'");
+    }
+
+    @Test
+    void laterNamesAreNotMovedAmongRestoredOnes() throws IOException {
+        restore();
+        Files.createFile(top.resolve("later"));
+
+        for (Path restored : List.of(top, top.resolve("sub"))) {
+            assertThat(restore("--force", "--move-later", restored.toString())).isEqualTo(1);
+            assertThat(output).contains("which is restored too");
+        }
+        Path aside = Files.createDirectory(top.resolve("sub/aside"));
+        assertThat(restore("--force", "--move-later", aside.toString())).as(output).isZero();
+        assertThat(aside.resolve("top/later")).exists();
+    }
+
+    @Test
     void keepsPermissionsOfAnUnchangedFile() throws IOException {
         restore();
         Files.setAttribute(top.resolve("text"), "unix:mode", 0600);
@@ -215,12 +239,12 @@ class EarlierFilesCommandTest implements EarlierFiles {
     }
 
     @Override
-    public void names(long directory, Names to) throws FsException, IOException {
-        if (directory == TOP) {
-            for (Map.Entry<String, Long> name : names.entrySet()) {
-                to.name(ByteText.encode(name.getKey()), name.getValue());
-            }
-        }
+    public Names names(long directory, BiPredicate<byte[], Long> wanted) {
+        Iterator<String> left = directory == TOP ? names.keySet().iterator() : Collections.emptyIterator();
+        return () -> {
+            String name = left.hasNext() ? left.next() : null;
+            return name == null ? null : new Name(ByteText.encode(name), names.getOrDefault(name, 0L));
+        };
     }
 
     @Override

@@ -80,7 +80,7 @@ public final class IoctlFile implements AutoCloseable {
     }
 
     /**
-     * Opens a path as open(2) does.
+     * Opens a path as open(2) does, but of any length.
      *
      * @param flags {@link OpenFlags}
      * @throws FsException with the text {@code failed to open 'PATH': TEXT (ERRNO)}

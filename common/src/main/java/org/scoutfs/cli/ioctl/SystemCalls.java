@@ -2,18 +2,22 @@ package org.scoutfs.cli.ioctl;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.OpenFlags;
 
 /** The system calls of an open file: each returns what the call returned, or throws its errno without a text. */
 final class SystemCalls {
+    private static final int PATH_MAX = 4096;
     private static final int SEEK_END = 2;
     private static final int AT_FDCWD = -100;
     private static final int AT_SYMLINK_FOLLOW = 0x400;
 
-    private static final CFunction OPEN = CFunction.ofInt("open");
+    private static final CFunction OPENAT = CFunction.ofInt("openat");
     private static final CFunction CLOSE = CFunction.ofInt("close");
     private static final CFunction IOCTL = CFunction.ofInt("ioctl");
     private static final CFunction OPEN_BY_HANDLE_AT = CFunction.ofInt("open_by_handle_at");
@@ -26,14 +30,42 @@ final class SystemCalls {
 
     private SystemCalls() {}
 
+    /** A path that is too long for the kernel is opened in pieces, each below the one before. */
     static int open(String path, int flags, int mode) throws FsException {
+        byte[] bytes = NameText.encode(path);
+        int dir = AT_FDCWD;
+        int from = 0;
+        try {
+            while (bytes.length - from >= PATH_MAX) {
+                int end = from + PATH_MAX - 1;
+                while (end > from && (bytes[end - 1] != '/' || bytes[end] == '/')) {
+                    end--;
+                }
+                if (end == from) {
+                    throw new FsException(Errno.ENAMETOOLONG);
+                }
+                int above = dir;
+                dir = openAt(above, Arrays.copyOfRange(bytes, from, end), OpenFlags.O_PATH | OpenFlags.O_CLOEXEC, 0);
+                close(above);
+                from = end;
+            }
+            return openAt(dir, Arrays.copyOfRange(bytes, from, bytes.length), flags, mode);
+        } finally {
+            close(dir);
+        }
+    }
+
+    private static int openAt(int dir, byte[] path, int flags, int mode) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
-            return (int) checked(OPEN.call(NameText.allocate(arena, path).address(), flags, mode));
+            MemorySegment text = arena.allocateFrom(ValueLayout.JAVA_BYTE, Arrays.copyOf(path, path.length + 1));
+            return (int) checked(OPENAT.call(dir, text.address(), flags, mode));
         }
     }
 
     static void close(int fd) {
-        CLOSE.call(fd);
+        if (fd != AT_FDCWD) {
+            CLOSE.call(fd);
+        }
     }
 
     static int ioctl(int fd, long command, MemorySegment argument) throws FsException {

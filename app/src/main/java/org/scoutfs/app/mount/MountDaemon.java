@@ -315,8 +315,8 @@ final class MountDaemon {
         if (mount.counters().gauges().getOrDefault("metadata_full", 0L) != 0) {
             warnings.accept(
                     "warning: the metadata device is full, so no host can create or write files. Each mount takes 1.62"
-                            + " GiB of it: use fewer mounts, delete files, or enlarge the device and run 'scoutfs"
-                            + " resize-devices'");
+                            + " GiB of it (1.12 GiB of reserve, and 0.5 GiB ready for use): use fewer mounts, delete"
+                            + " files, or enlarge the device and run 'scoutfs resize-devices'");
         }
     }
 }

@@ -28,6 +28,7 @@ import org.scoutfs.format.RepairMark;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import org.scoutfs.repair.RepairPlan;
 import org.scoutfs.repair.UndoFile;
 import picocli.CommandLine.Command;
@@ -61,6 +62,10 @@ public final class CheckCommands {
                     BlockDevice data = openData();
                     Host host = Host.system()) {
                 if (!offline) {
+                    if (data != null) {
+                        // A killed restore looks like a crashed mount, but no mount can recover it.
+                        Signatures.checkNoRestore(data);
+                    }
                     OfflineDevices.requireUnused(meta, "be checked");
                 }
                 CheckReport report = read(
@@ -364,7 +369,8 @@ public final class CheckCommands {
         /** @param before how each sentence begins where it is shown as text */
         static void show(Output rows, String kind, String before, List<String> sentences) {
             for (String sentence : sentences) {
-                rows.row(NamedValues.shownAs(before + ": " + sentence + "\n").text(kind, sentence));
+                rows.row(NamedValues.shownAs(before + ": " + ShownText.of(sentence) + "\n")
+                        .text(kind, sentence));
             }
         }
     }

@@ -1,11 +1,13 @@
 package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -14,13 +16,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
+import org.scoutfs.app.InProcess;
 import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Names that are not UTF-8, as old systems have left them: of devices, of the mount point, of the directory in which a
- * command runs, of files, of an archive store. Every command works on them, and what it prints of them are the bytes
- * that were given.
+ * command runs, of files, of an archive store. Every command works on them. It spells such bytes out, unless it has
+ * a format of the kernel module. {@link EveryCommand} tries the worst that a user can make.
  */
 @Tag("slow")
 class OddNamesIT {
@@ -29,6 +33,29 @@ class OddNamesIT {
 
     /** Byte e9 is an accented letter in ISO 8859-1 and the beginning of something longer in UTF-8. */
     private static final String ODD = "\udce9";
+
+    private static final String SHOWN = "\\xe9";
+
+    /** Makes the files that {@link EveryCommand} expects. */
+    private static final String MAKE_TREE = """
+        import os, sys
+        def write(name): open(name, 'w').write('contents')
+        os.chdir(sys.argv[1])
+        odd = bytes.fromhex(sys.argv[2])
+        os.makedirs(b'tree/' + odd)
+        os.chdir(b'tree/' + odd)
+        write(odd)
+        os.symlink(odd, b'link' + odd)
+        for name, time in ('far', 2**63 - 1), ('early', -2**63), ('late', 2**55), ('before', -1):
+            write(name)
+            os.utime(name, (time, time))
+        os.utime('.', (2**63 - 1, -2**63))
+        os.chdir('..')
+        for name in ['deep'] + ['dd'] * 2000:
+            os.mkdir(name)
+            os.chdir(name)
+        write('leaf')
+        """;
 
     @TempDir
     private static Path temporary;
@@ -80,7 +107,7 @@ class OddNamesIT {
                         "metadev_path=meta" + ODD + ",quorum_slot_nr=0",
                         "data" + ODD,
                         "mnt" + ODD))
-                .contains("/data" + ODD + " on " + NameText.of(here) + "/mnt" + ODD + " (");
+                .contains("/data" + SHOWN + " on " + ShownText.of(NameText.of(here)) + "/mnt" + SHOWN + " (");
         Files.writeString(here.resolve(NameText.path("mnt" + ODD + "/file" + ODD)), "x".repeat(8192));
         Files.writeString(here.resolve("copy"), "x".repeat(8192));
     }
@@ -92,15 +119,15 @@ class OddNamesIT {
             succeeds("umount", "mnt" + ODD);
             assertThat(run("umount", "mnt" + ODD).output())
                     .contains("is mounted on '")
-                    .contains("/mnt" + ODD + "'");
+                    .contains("/mnt" + SHOWN + "'");
         }
     }
 
     @Test
     void theMountIsShownAsItIsCalled() throws Exception {
-        assertThat(succeeds("mounts", "meta" + ODD)).contains("/mnt" + ODD);
+        assertThat(succeeds("mounts", "meta" + ODD)).contains("/mnt" + SHOWN);
         assertThat(NameText.decode(Files.readAllBytes(here.resolve(NameText.path("log" + ODD)))))
-                .contains("mounted on " + NameText.of(here) + "/mnt" + ODD);
+                .contains("mounted on " + ShownText.of(NameText.of(here)) + "/mnt" + SHOWN);
     }
 
     @Test
@@ -115,22 +142,63 @@ class OddNamesIT {
         succeeds("release", "-V", version, file);
         assertThat(succeeds("get-fiemap", file)).contains("flags: O");
         succeeds("stage", "-V", version, "copy", file);
-        assertThat(run("stat", file + "s").output()).startsWith("failed to open '" + file + "s': No such file");
+        assertThat(run("stat", file + "s").output())
+                .startsWith("failed to open '" + ShownText.of(file) + "s': No such file");
     }
 
     @Test
     void theArchiveAgentWorksWithAnOddStore() throws Exception {
         String[] where = {"-p", "mnt" + ODD, "--store", "store" + ODD};
         String file = "mnt" + ODD + "/file" + ODD;
-        assertThat(succeeds(words("archive init", where))).contains("/store" + ODD + " is the archive store");
+        assertThat(succeeds(words("archive init", where))).contains("/store" + SHOWN + " is the archive store");
         succeeds(words("archive run --once", where));
         succeeds(words("archive release", where, file));
         assertThat(succeeds("get-attr-x", "--offline_blocks", file)).isEqualTo("2\n");
         succeeds(words("archive stage", where, file));
         assertThat(succeeds(words("archive verify --all", where))).contains("verified 1 objects");
-        assertThat(succeeds(words("archive status", where))).contains("mount: mnt" + ODD + "\n");
+        assertThat(succeeds(words("archive status", where))).contains("mount: mnt" + SHOWN + "\n");
         assertThat(Files.readString(here.resolve(NameText.path(file)), StandardCharsets.UTF_8))
                 .isEqualTo("x".repeat(8192));
+    }
+
+    @Test
+    void everyCommandTakesOddNamesExtremeTimesADeepTreeAndEndlessInput(@TempDir Path dir) throws Exception {
+        Programs.require("python3", "rm");
+        Files.createDirectory(dir.resolve("store"));
+        Files.createDirectory(dir.resolve("out"));
+        Files.writeString(dir.resolve("rules"), "[[rule]]\narchive = false\n");
+        try (TestVolume volume = TestVolume.create(dir, PORT + 1)) {
+            volume.mount("");
+            String mount = volume.mountPoint().toString();
+            String name = HexFormat.of().formatHex(NameText.encode(EveryCommand.NAME));
+            Programs.succeed(SECONDS, List.of(Programs.python(), "-c", MAKE_TREE, mount, name));
+            succeeds("archive", "store", "add", "-p", mount, "cold", dir + "/store");
+            succeeds("archive", "settings", "-p", mount, "--min-copies", "1");
+            succeeds("archive", "run", "-p", mount, "--once");
+            Path log = dir.resolve("agent.log");
+            Process agent = new ProcessBuilder(CommandJvm.command("archive", "run", "-p", mount))
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
+            try {
+                String file = mount + "/tree/" + EveryCommand.NAME + "/far";
+                await().atMost(SECONDS, TimeUnit.SECONDS)
+                        .until(() -> InProcess.run("archive", "explain", file).exitCode() == 0);
+                List<String> command = CommandJvm.command();
+                command.subList(command.indexOf("-cp"), command.size()).clear();
+                command.removeIf(option -> option.contains("Archive"));
+                command.addAll(List.of("-Xmx512m", "-cp", System.getProperty("java.class.path")));
+                command.addAll(List.of(EveryCommand.class.getName(), dir.toString(), mount));
+                Programs.Result result = Programs.run(5 * SECONDS, command);
+                assertThat(result.exitCode()).as(result.output()).isZero();
+            } finally {
+                agent.destroyForcibly().waitFor();
+                // JUnit cannot remove paths as long as these.
+                Programs.succeed(SECONDS, List.of("rm", "-rf", dir + "/out"));
+            }
+            assertThat(Files.readString(log)).doesNotContain("\033", "\nFORGED", "\u202e", "Exception");
+            volume.unmount();
+        }
     }
 
     private static String[] words(String command, String[] where, String... files) {

@@ -66,6 +66,14 @@ class RecoverTest(unittest.TestCase):
         for path in missing:
             self.assertIn(f"{path}: its contents are only in the store", said)
 
+    def test_names_a_damaged_list_of_inherited_copies(self) -> None:
+        store = shutil.copytree(AGED, new_directory() / "store")
+        for file in store.glob("retired/*/places/*"):
+            file.write_bytes(b"damaged")
+        said = run(store, "check")[1]
+        self.assertIn("cannot be used: retired/", said)
+        self.assertNotIn("only in the store", said)
+
     def test_goes_on_after_damage_and_never_hides_it(self) -> None:
         store = shutil.copytree(AGED, new_directory() / "store")
         noticed = 0

@@ -128,6 +128,14 @@ class EncryptedStoreTest {
     }
 
     @Test
+    void aKeyOfAnotherKindIsNamed() throws IOException {
+        Path file = Files.writeString(dir.resolve("key"), "age-encryption.org/v1\n-> scrypt");
+        assertThatThrownBy(() -> Keyring.read(file)).hasMessageContaining("'age -d'");
+        Files.writeString(file, "AGE-SECRET-KEY-PQ-1ABC\n");
+        assertThatThrownBy(() -> Keyring.read(file)).hasMessageContaining("post-quantum");
+    }
+
+    @Test
     void aMistypedKeyIsRefusedAndNotQuoted() throws IOException {
         for (int seed = 0; seed < 300; seed++) {
             byte[] text = TestKeys.SECRET.getBytes(StandardCharsets.US_ASCII);

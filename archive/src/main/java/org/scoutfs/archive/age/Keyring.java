@@ -93,9 +93,22 @@ public record Keyring(Path path) {
                         .filter(Objects::nonNull)
                         .toList();
         if (keys.isEmpty()) {
-            throw new IOException(
-                    NameText.of(file) + " has no key as age-keygen writes it, or the key has a typing error");
+            throw new IOException(NameText.of(file) + " " + whyNoKey(PastedText.decode(bytes)));
         }
         return keys;
+    }
+
+    private static String whyNoKey(String text) {
+        if (text.startsWith("age-encryption.org/") || text.contains("BEGIN AGE ENCRYPTED FILE")) {
+            return "is itself encrypted with age: decrypt it with 'age -d', and give the result";
+        }
+        String kind = text.contains("AGE-SECRET-KEY-PQ-")
+                ? "a post-quantum key"
+                : text.contains("AGE-PLUGIN-")
+                        ? "the key of a plugin of age"
+                        : text.contains("PRIVATE KEY-----") ? "an SSH or TLS key" : null;
+        return kind == null
+                ? "has no key as age-keygen writes it, or the key has a typing error"
+                : "has " + kind + ", but stores take only the X25519 keys that age-keygen makes without options";
     }
 }

@@ -6,8 +6,6 @@ The exit code is then 1. It is 2 if the work could not be begun or finished.
 README describes the formats. License: Apache 2.0.
 """
 
-from __future__ import annotations
-
 import argparse
 import base64
 import contextlib
@@ -34,7 +32,12 @@ import urllib.parse
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
-from typing import IO, NamedTuple
+from typing import IO, NamedTuple, Optional, Union
+
+# Python 3.6 must be able to parse the whole file, or it would not get here.
+if sys.hexversion < 0x03090000:
+    print("recover.py needs Python 3.9 or later: install it, and run 'python3.9 recover.py', for example", file=sys.stderr)
+    sys.exit(2)
 
 PART = 4 << 20
 BLOCK = 4096
@@ -61,7 +64,7 @@ def require(holds: object, otherwise: str) -> None:
         raise Damage(otherwise)
 
 
-def shown(text: str | bytes) -> str:
+def shown(text: Union[str, bytes]) -> str:
     return "".join(c if c.isprintable() and c != "\\" else "".join(f"\\x{b:02x}" for b in os.fsencode(c)) for c in os.fsdecode(text))
 
 
@@ -70,7 +73,7 @@ class Report:
         self.problems = self.files = 0
         self.shown_at = time.monotonic()
 
-    def problem(self, name: str | bytes, why: object) -> None:
+    def problem(self, name: Union[str, bytes], why: object) -> None:
         self.problems += 1
         print(f"{shown(name)}: {shown(str(why))}", file=sys.stderr)
 
@@ -104,7 +107,10 @@ def saved_text(path: Path) -> str:
 def secret_key(file: Path, public: str) -> bytes:
     if not shutil.which("age") or not shutil.which("age-keygen"):
         raise Fatal("an encrypted store needs the programs age and age-keygen: install age")
-    for secret in re.findall(r"AGE-SECRET-KEY-1\w+", saved_text(file).upper()):
+    text = saved_text(file).upper()
+    if text.startswith("AGE-ENCRYPTION.ORG/") or "BEGIN AGE ENCRYPTED FILE" in text:
+        raise Fatal(f"{file} is itself encrypted with age: decrypt it with 'age -d', and give the result")
+    for secret in re.findall(r"AGE-SECRET-KEY-1\w+", text):
         if subprocess.run(["age-keygen", "-y"], input=secret, capture_output=True, text=True, check=False).stdout.strip() == public:
             return str(secret).encode()
     raise Fatal(f"{file} does not have the key of this store, whose public key is {public}")
@@ -113,7 +119,7 @@ def secret_key(file: Path, public: str) -> bytes:
 class Store:
     """Reads objects: sections 1 and 7 of README."""
 
-    def __init__(self, top: Path, contents: Path | None, key: Path | None) -> None:
+    def __init__(self, top: Path, contents: Optional[Path], key: Optional[Path]) -> None:
         self.top = top.resolve()
         line = saved_text(top / "store").strip() if (top / "store").is_file() else ""
         header = re.match(r"scoutfs-archive (\d+) id=([0-9a-f]{16})", line.lower())
@@ -311,20 +317,21 @@ class Catalog:
             if sound < count:
                 self.report.problem(path, "some of its names are missing or outdated")
 
-    def walk(self, wanted: bytes, target: Target | None) -> Iterator[tuple[bytes, Inode]]:
+    def walk(self, wanted: bytes, target: Optional["Target"]) -> Iterator[tuple[bytes, Inode]]:
         """Yields the names on the way to a path and below it. It makes the directories, and enters none that it could not make."""
         self.db.execute("INSERT INTO directories VALUES ('1', ?)", (b"",))
-        number = 1
-        while row := self.db.execute("SELECT ino, path FROM directories WHERE rowid = ?", (number,)).fetchone():
+        for number in itertools.count(1):
+            row = self.db.execute("SELECT ino, path FROM directories WHERE rowid = ?", (number,)).fetchone()
+            if not row:
+                return
             self.report.progress(f"read {number:,} directories")
-            number += 1
             with going_on(self.report, row[1] or b"/"):
                 for name, ino in self.entries(int(row[0]), row[1] or b"/"):
                     path = row[1] + b"/" + name
                     if (path + b"/").startswith(wanted) or wanted.startswith(path + b"/"):
                         yield from self.visit(path, name, ino, target)
 
-    def visit(self, path: bytes, name: bytes, ino: int, target: Target | None) -> Iterator[tuple[bytes, Inode]]:
+    def visit(self, path: bytes, name: bytes, ino: int, target: Optional["Target"]) -> Iterator[tuple[bytes, Inode]]:
         with going_on(self.report, path):
             require(name not in (b"", b".", b"..") and b"/" not in name and b"\0" not in name, "no file can have this name")
             inode = self.inode(ino, path)
@@ -363,13 +370,13 @@ def moves(store: Store, pack: str) -> dict[str, str]:
 
 
 @functools.lru_cache(maxsize=8)
-def inherited(store: Store, retired: str, group: int) -> dict[str, str]:
-    name = f"retired/{retired}/places/{group:016x}"
+def inherited(store: Store, retired: str, group: int) -> tuple[dict[str, str], str]:
+    """Returns the copies that a retired store has left to this one, and why a file is not among them."""
+    name, elsewhere = f"retired/{retired}/places/{group:016x}", f"its contents are only in the store {retired}"
     try:
-        return {line.split()[1]: line for line in store.checked_lines(name)}
-    except Damage:
-        # Each file that needs this list is then reported as being in that store.
-        return {}
+        return {line.split()[1]: line for line in store.checked_lines(name)}, elsewhere
+    except Damage as error:
+        return {}, f"the list of the copies from the store {retired} cannot be used: {error}" if store.path(name).exists() else elsewhere
 
 
 def copies(store: Store, inode: Inode) -> tuple[list[Copy], str]:
@@ -382,8 +389,8 @@ def copies(store: Store, inode: Inode) -> tuple[list[Copy], str]:
             continue
         exact = (int(record[4]), int(record[5])) == (inode.version, inode.size) and not name.endswith(b".interim")
         if record[1] != store.id:
-            text = inherited(store, record[1], inode.ino >> 10).get(record[2], "")
-            why = f"its contents are only in the store {record[1]}" if exact else why
+            listed, unlisted = inherited(store, record[1], inode.ino >> 10)
+            text, why = listed.get(record[2], ""), unlisted if exact else why
         if text:
             own = words(text)
             place = own.get("in", f"objects/{inode.ino >> 22 & 0xFFF:03x}/{inode.ino >> 10 & 0xFFF:03x}/{own['object']}")
@@ -402,7 +409,7 @@ def places(store: Store, place: str) -> Iterator[tuple[str, int, int]]:
             return
 
 
-def parts(store: Store, name: str, start: int, length: int, record: dict[str, str]) -> Iterator[tuple[int, bytes | None]]:
+def parts(store: Store, name: str, start: int, length: int, record: dict[str, str]) -> Iterator[tuple[int, Optional[bytes]]]:
     """Yields the offset in the file and the bytes of each stored part, or None if it is damaged: section 6 of README."""
     size, end = int(record["size"]), start + length
     stored, magic = struct.unpack("<Q8s", store.read(name, end - 48, 16))
@@ -424,7 +431,7 @@ def parts(store: Store, name: str, start: int, length: int, record: dict[str, st
         yield number * PART, data if hashlib.sha256(data).digest() == digest else None
 
 
-def read_copy(stored: Iterator[tuple[int, bytes | None]], record: dict[str, str], out: IO[bytes] | None) -> None:
+def read_copy(stored: Iterator[tuple[int, Optional[bytes]]], record: dict[str, str], out: Optional[IO[bytes]]) -> None:
     """Checks a copy, and writes its sound parts. Blocks of zeros become holes."""
     size, total, hashed, damaged = int(record["size"]), hashlib.sha256(), 0, 0
     for offset, data in itertools.chain(stored, [(size, b"")]):
@@ -447,7 +454,7 @@ def read_copy(stored: Iterator[tuple[int, bytes | None]], record: dict[str, str]
     require(record.get("sha256", total.hexdigest()) == total.hexdigest(), "its copy does not have the SHA-256 of the file")
 
 
-def read_file(store: Store, inode: Inode, out: IO[bytes] | None) -> str:
+def read_file(store: Store, inode: Inode, out: Optional[IO[bytes]]) -> str:
     """Reads the best sound copy. Returns what is wrong with it, if it is not exact."""
     found, why = copies(store, inode)
     for copy in found:
@@ -549,7 +556,7 @@ class Target:
                 raise
 
 
-def recover(catalog: Catalog, wanted: bytes, target: Target | None) -> None:
+def recover(catalog: Catalog, wanted: bytes, target: Optional[Target]) -> None:
     """Reads the files in the order of the store, so that each pack is opened once."""
     store, report, db = catalog.store, catalog.report, catalog.db
     db.execute("CREATE TABLE files (place, ino, path)")

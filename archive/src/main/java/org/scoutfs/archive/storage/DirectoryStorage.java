@@ -29,11 +29,15 @@ import org.scoutfs.libc.NameText;
 
 /**
  * Stores objects in a directory, on any mounted file system that renames atomically and makes files durable on fsync.
- * Each object is a file of the same name, and is written in {@code tmp/} first. If {@code tmp/} is missing, nothing is
- * written, because the file system may not be mounted. Only the owner may access the files that are created.
+ * Each object is a file of the same name, and is written in {@code tmp/} first. In a directory without any
+ * sign of a store, nothing is written, because the file system may not be mounted. Only the owner may access the
+ * files that are created.
  */
 public final class DirectoryStorage implements ObjectStorage {
     private static final String TEMPORARIES = "tmp";
+
+    /** A place of separate contents has no header. */
+    private static final List<String> SIGNS_OF_STORE = List.of("store", "objects");
 
     private final Path root;
     private final String process;
@@ -246,12 +250,25 @@ public final class DirectoryStorage implements ObjectStorage {
             this.file = file;
             this.temporary = temporary;
             try {
-                this.channel = PrivateFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+                this.channel = create(temporary);
             } catch (NoSuchFileException e) {
                 throw new IOException(
                         NameText.of(root) + " has no folder '" + TEMPORARIES
                                 + "': the store is not mounted there, or this is not a store",
                         e);
+            }
+        }
+
+        private FileChannel create(Path path) throws IOException {
+            try {
+                return PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            } catch (NoSuchFileException e) {
+                if (SIGNS_OF_STORE.stream().noneMatch(name -> Files.exists(root.resolve(name)))) {
+                    throw e;
+                }
+                // Tools that copy a store out of a bucket make no empty folders.
+                prepare(root);
+                return PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             }
         }
 

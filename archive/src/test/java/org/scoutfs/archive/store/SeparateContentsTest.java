@@ -67,6 +67,16 @@ class SeparateContentsTest {
     }
 
     @Test
+    void aCopyWithoutEmptyFoldersCanBeWritten() throws Exception {
+        Files.delete(control.resolve("tmp"));
+        Files.delete(contents.resolve("tmp"));
+        f.volume.create(bytes(1, 100));
+        f.archiver(ArchiveStore.open(control, 1)).pass(false);
+        assertThat(tops(contents)).contains("packs");
+        assertThat(tops(control)).contains("position");
+    }
+
+    @Test
     void thePlacesMustBeApart() {
         NewStore made = new NewStore(9, 9, true);
         assertThatThrownBy(() -> made.create(

@@ -150,7 +150,7 @@ public final class Stamps {
     /** Returns null if another process has written a stamp meanwhile. */
     private @Nullable Stamp replace(Stamp former, int agent, boolean newTerm, boolean endsDispute)
             throws FsException, IOException {
-        List<String> before = store.stamps().list();
+        List<String> before = store.stamps().listFrom(newTerm ? 0 : former.number());
         // The time keeps the numbers rising even for a copy that lacks the later stamps, after the volume went back.
         long number = Math.max(
                 Math.max(former.number(), StoreStamps.highest(before)) + 1,

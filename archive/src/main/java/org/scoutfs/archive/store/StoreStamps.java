@@ -40,7 +40,7 @@ public final class StoreStamps {
     /** Returns whether the store has this stamp, or a later one, which the volume lacks if it has gone back. */
     public boolean hasAtLeast(String name) throws IOException {
         for (String folder : folders) {
-            if (storage.info(folder + name) == null && highest(list(folder)) <= number(name)) {
+            if (storage.info(folder + name) == null && highest(list(folder, 0)) <= number(name)) {
                 return false;
             }
         }
@@ -49,17 +49,27 @@ public final class StoreStamps {
 
     /** Returns the full names of all stamps. */
     public List<String> list() throws IOException {
+        return listFrom(0);
+    }
+
+    /**
+     * Returns the full names of the stamps from a number on. A versioned bucket takes time for each deleted name that a
+     * listing passes.
+     */
+    public List<String> listFrom(long number) throws IOException {
         List<String> all = new ArrayList<>();
         for (String folder : folders) {
-            all.addAll(list(folder));
+            all.addAll(list(folder, number));
         }
         return all;
     }
 
-    private List<String> list(String folder) throws IOException {
+    private List<String> list(String folder, long from) throws IOException {
         List<String> names = new ArrayList<>();
-        storage.forEach(
-                folder, object -> number(object.name().substring(folder.length())) < 0 || names.add(object.name()));
+        storage.forEachAfter(
+                folder,
+                from == 0 ? "" : folder + from,
+                object -> number(object.name().substring(folder.length())) < 0 || names.add(object.name()));
         return names;
     }
 

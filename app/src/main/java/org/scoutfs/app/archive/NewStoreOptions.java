@@ -8,6 +8,7 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.storage.s3.S3Kind;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
@@ -17,6 +18,7 @@ import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.Failures;
 import org.scoutfs.cli.command.HelpLayout;
 import org.scoutfs.error.Errno;
@@ -63,6 +65,19 @@ final class NewStoreOptions {
                     + " everything else.")
     private @Nullable String tape;
 
+    @Option(
+            order = HelpLayout.RARE,
+            names = "--insecure-http",
+            description = "Allow an endpoint with http:// on another host. The network can then read all files, unless"
+                    + " the store is encrypted, and can forge answers.")
+    private boolean insecureHttp;
+
+    @Option(
+            order = HelpLayout.RARE,
+            names = "--insecure-public",
+            description = "Allow a store without encryption in a bucket that anybody can read without keys.")
+    private boolean insecurePublic;
+
     @Mixin
     private BatchOptions batches = new BatchOptions();
 
@@ -97,6 +112,43 @@ final class NewStoreOptions {
         }
     }
 
+    boolean allowsPublic() {
+        return insecurePublic;
+    }
+
+    /** Refuses plain HTTP beyond loopback, unless the user has asked for it or the volume has this place already. */
+    void requireTls(String fullPlace, ArchiveSettings settings) throws FsException {
+        String server = S3Kind.plainServer(fullPlace);
+        if (!server.isEmpty()
+                && !insecureHttp
+                && settings.stores().stream()
+                        .noneMatch(known -> S3Kind.plainServer(known.place()).equals(server)
+                                && Storages.withoutOptions(known.place()).equals(Storages.withoutOptions(fullPlace)))) {
+            throw new FsException(
+                    Errno.EPERM,
+                    server + " is reached without TLS, so the network could read the store and forge answers",
+                    new Advice("use an endpoint with https://, or give --insecure-http if you trust that network"));
+        }
+    }
+
+    static FsException isPublic(String place) {
+        return new FsException(
+                Errno.EPERM,
+                Storages.withoutOptions(place) + " answers requests without keys, so anybody could read all files",
+                new Advice("remove the anonymous access from the bucket, encrypt a new store with 'scoutfs archive"
+                        + " store add --key', or give --insecure-public"));
+    }
+
+    /** Comes before the store is made, because an existing store cannot get a key. */
+    private void requirePrivate(ObjectStorage storage, KnownKey key) throws FsException, IOException {
+        if (storage.isRemote() && !insecurePublic && key.publicKey().isEmpty()) {
+            NewStore.requireEmpty(storage);
+            if (storage.isPublic()) {
+                throw isPublic(storage.location());
+            }
+        }
+    }
+
     private @Nullable Attachment attachment() {
         return tape == null ? null : batches.with(tape.equals(ONLY_DEVICE) ? null : tape);
     }
@@ -108,12 +160,14 @@ final class NewStoreOptions {
         NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs, key.publicKey());
         try (ObjectStorage control = open(place, options, volume, host)) {
             TapeSettings settings = tapeSettings(volume, host);
+            requirePrivate(control, key);
             if (settings != null) {
                 made.create(control, settings);
             } else if (contents == null) {
                 made.create(control);
             } else {
                 try (ObjectStorage other = open(Storages.fullPlace(contents, options), options, volume, host)) {
+                    requirePrivate(other, key);
                     made.create(control, other);
                     warnOfServer(other, log);
                 }
@@ -164,9 +218,11 @@ final class NewStoreOptions {
         return settings;
     }
 
-    private static ObjectStorage open(String place, StorageOptions options, Volume volume, Host host)
+    private ObjectStorage open(String place, StorageOptions options, Volume volume, Host host)
             throws FsException, IOException {
-        if (!Storages.isRemote(place)) {
+        if (Storages.isRemote(place)) {
+            requireTls(Storages.fullPlace(place, options), ArchiveSettings.read(volume));
+        } else {
             ArchiveTarget.requireOutside(volume, NameText.path(place));
         }
         return Storages.open(place, options, host);

@@ -93,8 +93,10 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 KeyFiles.requireOtherFileSystem(Keyring.ofHost().path(), NameText.path(mount.get()), "the volume");
             }
             String place = fullPlace(given);
+            layout.requireTls(place, stores.settings());
             PlaceChecker places = new PlaceChecker(stores.settings(), buckets, host);
-            if (!places.hasStore(place)) {
+            boolean isNew = !places.hasStore(place);
+            if (isNew) {
                 create(place, key, places, stores, log);
             } else if (!layout.isEmpty()) {
                 log.problem(Storages.withoutOptions(place) + " is a store already, and keeps its layout");
@@ -111,6 +113,9 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 key.requireOf(store);
                 stores.settings().requireKeyOf(store);
                 requireUsable(stores, store);
+                if (!isNew && !layout.allowsPublic() && beginsToReceive(stores, store) && store.isPublic()) {
+                    throw NewStoreOptions.isPublic(place);
+                }
                 if (Handover.wasRetiredBy(stores.volume(), store)) {
                     Handover.giveBack(store, stores.volume());
                 }
@@ -131,10 +136,17 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                             + " that needs this store is released before 'scoutfs archive store confirm-key' has"
                             + " seen that copy");
                 }
-                ProtectionCheck.begin(stores.volume(), store, now, log);
+                ProtectionCheck.begin(stores.volume(), store, layout.allowsPublic(), now, log);
             }
         }
         return 0;
+    }
+
+    /** Whether adding this store makes the agents copy files into it that they did not copy there before. */
+    private static boolean beginsToReceive(VolumeStores stores, ArchiveStore store) throws FsException, IOException {
+        KnownStore known = stores.settings().store(store.id());
+        return (known == null || known.state().isEnded())
+                && (Ownership.isOwner(stores.volume(), store) || Handover.wasRetiredBy(stores.volume(), store));
     }
 
     private KnownKey key() throws FsException, IOException {
@@ -154,6 +166,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         String separate = layout.contents();
         String contents = separate == null ? place : fullPlace(separate);
         if (separate != null) {
+            layout.requireTls(contents, places.settings());
             places.requireSuitable(contents);
         }
         layout.make(place, key, buckets, stores.volume(), places.host(), log);

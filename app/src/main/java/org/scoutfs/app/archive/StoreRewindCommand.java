@@ -67,6 +67,7 @@ final class StoreRewindCommand extends CommandWithHelp implements Callable<Integ
 
     private final Map<Rewind.Step, Long> counts = new EnumMap<>(Rewind.Step.class);
     private long seen;
+    private long damageNotes;
 
     @Override
     public Integer call() throws FsException, IOException {
@@ -85,6 +86,9 @@ final class StoreRewindCommand extends CommandWithHelp implements Callable<Integ
             }
             new Rewind(storage, versions, new StoreLink(host, MemoryBudget.OF_PROCESS), seconds, dryRun)
                     .run(now, (name, step) -> report(name, step, log));
+        }
+        if (dryRun && damageNotes > 0) {
+            log.plain("would hide " + Counted.of(damageNotes, "note") + " of damage in damaged/");
         }
         log.plain("%s %s: %,d objects undeleted, %,d copied back, %,d hidden, %,d unchanged"
                 .formatted(
@@ -122,7 +126,10 @@ final class StoreRewindCommand extends CommandWithHelp implements Callable<Integ
             case HIDDEN -> "would hide ";
             case COLD, UNCHANGED, NONE -> "";
         };
-        if (dryRun && !line.isEmpty()) {
+        if (step == Rewind.Step.HIDDEN && name.startsWith("damaged/")) {
+            // A verification after the damage leaves one of these for each copy.
+            damageNotes++;
+        } else if (dryRun && !line.isEmpty()) {
             log.plain(line + ShownText.of(name));
         }
     }

@@ -32,7 +32,7 @@ while True: print(log.recv(9999).decode())' > syslog &
 login=nobody
 id -u nobody 2> /dev/null > uid && printf %s "$(< uid)" > /proc/self/loginuid || login='[^ ]*'
 
-mc mb --with-versioning owner/tape
+mc mb --with-lock owner/tape
 from_manual '^echo .{"Version"' > hosts.json
 mc admin user add owner host host-secret
 mc admin policy create owner hosts hosts.json
@@ -94,6 +94,7 @@ mc cp -q hosts.json host/tape/volume1/catalog/states/009999999999-7fffffff-00000
 kept=$(versions)
 mc ls -r --versions --json owner/tape/volume1/store | grep -o '"versionId":"[^"]*' | cut -d '"' -f 4 > ids
 while read -r id; do fails mc rm --version-id "$id" host/tape/volume1/store; done < ids
+fails mc rm --force --purge host/tape/volume1/objects
 fails mc version suspend host/tape
 fails mc ilm rule import host/tape <<< '{"Rules":[{"Status":"Enabled","NoncurrentVersionExpiration":{"NoncurrentDays":1}}]}'
 mc rm -r --force host/tape/volume1/ > said
@@ -136,4 +137,22 @@ done
 fails says 'store list\|dry-run'
 tar -xOf support.tar.gz > support
 fails grep -qiF "$(grep ^AGE vault/far.key)" syslog output daemon.log support
+
+echo 'Unsafe buckets are refused unless they are asked for.'
+mc mb owner/open
+# This address reaches the same server, and is not taken for loopback.
+plain=${AWS_ENDPOINT_URL/127.0.0.1/0.0.0.0}
+AWS_ENDPOINT_URL=$plain fails as_owner archive store add -p mnt open s3://open/v
+says insecure-http
+mc anonymous set download owner/open
+fails as_owner archive store add -p mnt open s3://open/v
+says 'answers requests without keys'
+[[ -z $(mc ls -r owner/open) ]]
+mc anonymous set none owner/open
+as_owner archive store add -p mnt open s3://open/v --endpoint "$plain" --insecure-http
+mc anonymous set download owner/open
+as_owner archive store add -p mnt open "s3://open/v?endpoint=$plain"
+says 'anybody can read all files'
+as_owner archive store add -p mnt open "s3://open/v?endpoint=$plain" --insecure-public
+fails says 'anybody can read'
 echo 'The drill has passed.'

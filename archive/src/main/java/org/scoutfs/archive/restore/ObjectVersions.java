@@ -66,6 +66,10 @@ final class ObjectVersions {
         return newest != null && newest.current();
     }
 
+    boolean showsLengthOf(Version wanted) {
+        return newest != null && newest.current() && newest.bytes() == wanted.bytes();
+    }
+
     /**
      * Returns the markers without which readers get the bytes of a version, the oldest first. Null if that needs a
      * copy.

@@ -3,7 +3,10 @@ package org.scoutfs.archive.restore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +22,12 @@ import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Makes a store in a versioned bucket what it was at an earlier time. It only adds versions, and adds or removes the
- * markers of deletions. So it can be interrupted, and repeated with any time. It needs no key, because it reads no
- * object. Not thread-safe.
+ * markers of deletions. So it can be interrupted, and repeated with any time. It needs no key, because it decrypts
+ * nothing. Not thread-safe.
  *
  * <p>Contents that were written later stay, or come back, in their first version. A volume that has survived may have
  * released those files, and readers check all contents by their digests.
@@ -62,8 +66,6 @@ public final class Rewind {
     private final StoreLink link;
     private final Instant time;
     private final boolean dryRun;
-    private final List<ObjectVersions> batch = new ArrayList<>();
-    private final List<ObjectVersions> headers = new ArrayList<>();
 
     /** @param unixSeconds what was written within this second still counts */
     public Rewind(ObjectStorage storage, KeptVersions versions, StoreLink link, long unixSeconds, boolean dryRun) {
@@ -74,18 +76,49 @@ public final class Rewind {
         this.dryRun = dryRun;
     }
 
-    /** Rewinds the store, and reports the step for each object. */
+    /** Rewinds the store, reports the step for each object, and checks the result unless versions are cold. */
     public void run(long nowSeconds, BiConsumer<String, Step> report) throws FsException, IOException {
         requireSafe(nowSeconds);
+        Set<Step> taken = EnumSet.noneOf(Step.class);
+        walk(object -> apply(object, dryRun), (name, step) -> {
+            taken.add(step);
+            report.accept(name, step);
+        });
+        if (!dryRun && !taken.contains(Step.COLD)) {
+            walk(this::check, (_, _) -> {});
+        }
+    }
+
+    /** Throws if a second rewind would have to change an object. That also finds an agent that has started since. */
+    private Step check(ObjectVersions object) throws IOException {
+        Step step = apply(object, true);
+        // A copy may have a new checksum. KeptVersions.makeCurrent has compared its bytes.
+        boolean isCopy = step == Step.COPIED && object.showsLengthOf(Objects.requireNonNull(wanted(object)));
+        if (step != Step.NONE && step != Step.UNCHANGED && !isCopy) {
+            throw new IOException(Storages.where(storage.location(), ShownText.of(object.name()))
+                    + " is not rewound: the server has ignored a request, or something has written to the store"
+                    + " meanwhile; stop all agents and timers, and repeat the command");
+        }
+        return step;
+    }
+
+    @FunctionalInterface
+    private interface Action {
+        Step on(ObjectVersions object) throws IOException;
+    }
+
+    private void walk(Action action, BiConsumer<String, Step> report) throws IOException {
+        List<ObjectVersions> batch = new ArrayList<>();
+        List<ObjectVersions> headers = new ArrayList<>();
         versions.forEach("", version -> {
             if (batch.size() >= BATCH && !batch.getLast().name().equals(version.name())) {
-                apply(batch, report);
+                apply(batch, action, report);
             }
             add(isHeader(version.name()) ? headers : batch, version);
         });
-        apply(batch, report);
+        apply(batch, action, report);
         // Nothing opens an emptied store before its header is back.
-        apply(headers, report);
+        apply(headers, action, report);
     }
 
     private void add(List<ObjectVersions> objects, Version version) {
@@ -134,31 +167,31 @@ public final class Rewind {
         }
     }
 
-    private void apply(List<ObjectVersions> objects, BiConsumer<String, Step> report) throws IOException {
-        List<Step> steps = OrderedRequests.all(dryRun ? StoreLink.serial() : link, objects, this::apply);
+    private void apply(List<ObjectVersions> objects, Action action, BiConsumer<String, Step> report)
+            throws IOException {
+        List<Step> steps = OrderedRequests.all(dryRun ? StoreLink.serial() : link, objects, action::on);
         for (int i = 0; i < steps.size(); i++) {
             report.accept(objects.get(i).name(), steps.get(i));
         }
         objects.clear();
     }
 
-    private Step apply(ObjectVersions object) throws IOException {
+    private Step apply(ObjectVersions object, boolean onlyLooks) throws IOException {
         if (!OWN.matcher(object.name()).matches()) {
             return Step.NONE;
         }
         Version wanted = wanted(object);
         if (wanted == null) {
-
-            if (object.isVisible() && !dryRun) {
+            if (object.isVisible() && !onlyLooks) {
                 storage.delete(List.of(object.name()));
             }
             return object.isVisible() ? Step.HIDDEN : Step.NONE;
         }
         List<Version> markers = object.markersAbove(wanted);
         if (markers == null) {
-            return dryRun || versions.makeCurrent(wanted) ? Step.COPIED : Step.COLD;
+            return onlyLooks || versions.makeCurrent(wanted) ? Step.COPIED : Step.COLD;
         }
-        for (Version marker : dryRun ? List.<Version>of() : markers) {
+        for (Version marker : onlyLooks ? List.<Version>of() : markers) {
             versions.removeMarker(marker);
         }
         return markers.isEmpty() ? Step.UNCHANGED : Step.UNDELETED;

@@ -12,7 +12,7 @@ public interface KeptVersions {
         NO_VERSIONS("no versions are kept, so the hosts' keys can destroy all copies"),
         DELETABLE("the hosts' keys can delete versions, and so destroy all copies"),
         RETAINED("the hosts' keys can delete each version whose retention has ended"),
-        PROTECTED("the hosts' keys cannot delete versions");
+        PROTECTED("the hosts' keys cannot delete versions by their ids, in a batch, or by MinIO's forced deletion");
 
         private final String text;
 
@@ -63,7 +63,7 @@ public interface KeptVersions {
     void removeMarker(Version marker) throws IOException;
 
     /**
-     * Copies a version within the server, so that readers get it again.
+     * Copies a version within the server, so that readers get it again, and checks the copy.
      *
      * @return false if it is cold; its restore is then ordered
      */

@@ -30,6 +30,9 @@ public interface ObjectStorage extends AutoCloseable {
     /** The folder for the copies of checksum tables and pack indexes. */
     String TABLES = "tables/";
 
+    /** The start of the names of the test objects of {@link #isPublic}. */
+    String PUBLIC_PROBE = "tmp/public-";
+
     /** Whether an object holds file contents: it is in one of the folders {@link #CONTENTS}. */
     static boolean isContents(String name) {
         return CONTENTS.stream().anyMatch(name::startsWith);
@@ -46,6 +49,11 @@ public interface ObjectStorage extends AutoCloseable {
     record Info(String name, long bytes, long modifiedSeconds, boolean cold, String checksum) {
         public Info(String name, long bytes, long modifiedSeconds) {
             this(name, bytes, modifiedSeconds, false, "");
+        }
+
+        /** Whether {@link #bytes} is known. Ceph shows the length 0 for each object in a cloud tier. */
+        public boolean hasLength() {
+            return bytes > 0 || !cold;
         }
     }
 
@@ -209,6 +217,11 @@ public interface ObjectStorage extends AutoCloseable {
                         + " versions of its objects, which 'scoutfs archive store rewind' brings back:"
                         + " see 'Get a bucket back' in backup.md before they expire"
                 : "";
+    }
+
+    /** Whether anybody can read objects without credentials. It writes a test object, and tries that. */
+    default boolean isPublic() throws IOException {
+        return false;
     }
 
     /** Returns access to earlier versions; null if this kind of storage has none. */

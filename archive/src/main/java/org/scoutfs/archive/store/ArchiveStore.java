@@ -429,6 +429,16 @@ public final class ArchiveStore implements AutoCloseable {
         return hasBucket ? found.first() : null;
     }
 
+    /** Tests whether the store lacks encryption, and anybody can read one of its places. */
+    public boolean isPublic() throws IOException {
+        for (ObjectStorage place : publicKey().isEmpty() ? bare : List.<ObjectStorage>of()) {
+            if (place.isPublic()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Restricts the store's directories to their owner, as far as the file system allows. {@link #exposure} reports the
      * result. The time that it takes does not depend on the size of the store.

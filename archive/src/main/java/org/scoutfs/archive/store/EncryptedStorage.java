@@ -170,6 +170,9 @@ public final class EncryptedStorage implements ObjectStorage {
         if (object == null) {
             throw new NoSuchFileException(where(name));
         }
+        if (!object.hasLength()) {
+            throw new ColdObjectException(name, 0, 0);
+        }
         return object.bytes();
     }
 

@@ -105,6 +105,9 @@ public record NewStore(long id, long fsid, boolean packs, String publicKey) {
         Path root = storage.directory();
         if (root == null) {
             storage.forEach("", object -> {
+                if (object.name().startsWith(ObjectStorage.PUBLIC_PROBE)) {
+                    return true;
+                }
                 throw new PlaceInUseException(
                         storage.info(StoreHeader.NAME) != null
                                 ? storage.location() + " is an archive store already"

@@ -71,6 +71,7 @@ public final class PackIndex {
         // Once a repair has replaced what was cut off a pack, the former index lets prune move the rest.
         if (copy != null
                 && (copy.bytes() == pack.bytes()
+                        || !pack.hasLength() && copy.checksum().equals(pack.checksum())
                         || copy.bytes() > pack.bytes() && storage.info(MovedObjects.PREFIX + pack.name()) != null)) {
             try {
                 return decode(

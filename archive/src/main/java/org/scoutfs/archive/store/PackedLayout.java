@@ -165,7 +165,8 @@ final class PackedLayout implements Layout {
      */
     @Override
     public CopyLocation identify(ObjectStorage.Info object, long ino, long version) throws IOException {
-        CopyLocation.Part part = new CopyLocation.Part(object.name(), 0, object.bytes());
+        CopyLocation.Part part = new CopyLocation.Part(
+                object.name(), 0, TableCopy.withLength(storage, object).bytes());
         return new CopyLocation(
                 StoredObject.name(open(new CopyLocation(new ObjectName(ino, version, ""), part)), ino, version), part);
     }
@@ -199,7 +200,8 @@ final class PackedLayout implements Layout {
     public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
         List<ObjectStorage.Info> found = new ArrayList<>();
         CopyLocation.Part part = part(follow(location, now -> {
-            ObjectStorage.Info info = storage.info(now.object());
+            ObjectStorage.Info shown = storage.info(now.object());
+            ObjectStorage.Info info = shown == null ? null : TableCopy.withLength(storage, shown);
             return info != null
                     && (info.bytes() >= now.offset() + now.bytes() || moved.replacement(now) == null)
                     && found.add(info);
@@ -251,7 +253,7 @@ final class PackedLayout implements Layout {
                 ? List.of()
                 : new PackSearch(storage, this)
                         .ownObjects(name.ino(), name.version()).stream()
-                                .filter(object -> !object.name().equals(location.object()))
+                                .filter(object -> object.hasLength() && !object.name().equals(location.object()))
                                 .map(object ->
                                         new CopyLocation(name, new CopyLocation.Part(object.name(), 0, object.bytes())))
                                 .toList();

@@ -76,6 +76,26 @@ record TableCopy(long bytes, String checksum, byte[] table) {
         }
     }
 
+    /**
+     * Returns the metadata of an object with its length. If the server hides that, its checksum must vouch for the
+     * length with which the object was written.
+     */
+    static ObjectStorage.Info withLength(ObjectStorage storage, ObjectStorage.Info object) throws IOException {
+        if (object.hasLength()) {
+            return object;
+        }
+        TableCopy written = read(storage, object.name());
+        if (written == null || written.checksum.isEmpty()) {
+            throw new ColdObjectException(
+                    object.name(), 0, 0, "; the server hides its length, and no checksum is known to compare it by");
+        }
+        if (!written.checksum.equals(object.checksum())) {
+            throw new RewrittenObjectException(
+                    Storages.where(storage.location(), object.name()), object.checksum(), written.checksum);
+        }
+        return new ObjectStorage.Info(object.name(), written.bytes, object.modifiedSeconds(), true, object.checksum());
+    }
+
     boolean isTableOf(ObjectName name) {
         return Digests.hex(Digests.sha256().digest(table)).equals(name.digest());
     }

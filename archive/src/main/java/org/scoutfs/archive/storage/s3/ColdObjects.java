@@ -27,6 +27,7 @@ final class ColdObjects {
     /** The error code with which all servers that have cold classes refuse to read a cold object. */
     static final String CODE = "InvalidObjectState";
 
+    private static final String DEFAULT_CLASS = "STANDARD";
     private static final String IN_PROGRESS = "ongoing-request=\"true\"";
     private static final String RESTORED = "ongoing-request=\"false\"";
 
@@ -61,10 +62,10 @@ final class ColdObjects {
 
     /** Whether the class of a listed object needs restores. Only the first object of a class costs requests. */
     boolean isInColdClass(String name, S3Object object) throws IOException {
-        if (!hasContents(name, object.size())) {
+        String storageClass = orDefault(object.storageClassAsString());
+        if (!hasContents(name, object.size(), storageClass)) {
             return false;
         }
-        String storageClass = orDefault(object.storageClassAsString());
         if (!classes.containsKey(storageClass)) {
             try {
                 boolean _ = isCold(name, storageClass, bucket.head(name));
@@ -75,13 +76,14 @@ final class ColdObjects {
                 }
             }
         }
-        return classes.getOrDefault(storageClass, false);
+        // An object without a length in another class may always be a stub.
+        return object.size() == 0 || classes.getOrDefault(storageClass, false);
     }
 
     /** Whether an object is known to need a restore before it can be read. */
     boolean isCold(String name, HeadObjectResponse object) throws IOException {
-        return hasContents(name, object.contentLength())
-                && isCold(name, orDefault(object.storageClassAsString()), object);
+        String storageClass = orDefault(object.storageClassAsString());
+        return hasContents(name, object.contentLength(), storageClass) && isCold(name, storageClass, object);
     }
 
     private boolean isCold(String name, String storageClass, HeadObjectResponse object) throws IOException {
@@ -89,6 +91,14 @@ final class ColdObjects {
             // In Intelligent-Tiering the class says nothing: each object tells whether it is in an archive tier.
             classes.put(storageClass, false);
             return !hasRestore(object, RESTORED);
+        }
+        if (object.contentLength() == 0) {
+            // What Ceph keeps of an object in a cloud tier looks empty.
+            boolean stub = hasRestore(object, IN_PROGRESS) || !isEmpty(name);
+            if (stub) {
+                classes.put(storageClass, true);
+            }
+            return stub;
         }
         if (hasRestore(object, RESTORED) || hasRestore(object, IN_PROGRESS)) {
             classes.putIfAbsent(storageClass, true);
@@ -99,19 +109,35 @@ final class ColdObjects {
         return cold;
     }
 
-    private static boolean hasContents(String name, long bytes) {
-        return ObjectStorage.isContents(name) && bytes > 0;
+    private static boolean hasContents(String name, long bytes, String storageClass) {
+        return ObjectStorage.isContents(name) && (bytes > 0 || !storageClass.equals(DEFAULT_CLASS));
+    }
+
+    /** Whether a read proves that an object has no bytes. */
+    private boolean isEmpty(String name) throws IOException {
+        try {
+            return readFirstByte(name) == 0;
+        } catch (RefusedException e) {
+            if (e.status() != 416 && !e.code().equals(CODE)) {
+                throw e;
+            }
+            return e.status() == 416;
+        }
+    }
+
+    private long readFirstByte(String name) throws IOException {
+        return bucket.withFewTries().read(name, null, 0, List.of(ByteBuffer.allocate(1)));
     }
 
     /** An answer to HEAD leaves out the default class, which a listing names. */
     private static String orDefault(@Nullable String storageClass) {
-        return Objects.requireNonNullElse(storageClass, "STANDARD");
+        return Objects.requireNonNullElse(storageClass, DEFAULT_CLASS);
     }
 
     /** Reads one byte, and returns whether the server refuses that because the object is cold. */
     private boolean refusesRead(String name) throws IOException {
         try {
-            long _ = bucket.withFewTries().read(name, 0, List.of(ByteBuffer.allocate(1)));
+            long _ = readFirstByte(name);
             return false;
         } catch (RefusedException e) {
             // Any other refusal is reported to whoever needs the contents.

@@ -24,6 +24,8 @@ import software.amazon.awssdk.services.s3.model.UploadPartRequest;
  * so the server must be seen to refuse wrong bytes. Thread-safe.
  */
 final class CrcProbe {
+    private static final System.Logger LOG = System.getLogger(CrcProbe.class.getName());
+
     /** Smaller objects are not worth the nine requests of a probe. */
     private static final long MIN_BYTES = 1 << 20;
 
@@ -47,6 +49,7 @@ final class CrcProbe {
 
     private BodySum found = BodySum.MD5;
     private long dueNanos;
+    private boolean reported;
 
     CrcProbe(S3Bucket bucket, HostClock clock, HostRandom random) {
         this.bucket = bucket.withFewTries();
@@ -87,11 +90,26 @@ final class CrcProbe {
     private boolean passes() {
         String name = "tmp/checksum-" + HexFormat.of().toHexDigits(random.nextLong(Long.MAX_VALUE));
         try (Closeable _ = () -> new S3Deletion(bucket).delete(List.of(name))) {
-            return checksObjects(name) && checksParts(name);
+            if (checksObjects(name) && checksParts(name)) {
+                reported = false;
+                return true;
+            }
+            report("it has not refused wrong bytes, or does not list the kind of checksum");
         } catch (IOException | SdkException e) {
-            // MD5 is right for any server. If this one is down, the upload itself reports that.
-            return false;
+            report(S3Failure.text(e));
         }
+        return false;
+    }
+
+    /** MD5 is right for any server, so this is no warning. */
+    private void report(String why) {
+        LOG.log(
+                reported ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
+                "uploads to {0} use MD5, which takes more processor time, since the server has failed the test of"
+                        + " CRC32C: {1}",
+                bucket.name().place(),
+                why);
+        reported = true;
     }
 
     private boolean checksObjects(String name) {

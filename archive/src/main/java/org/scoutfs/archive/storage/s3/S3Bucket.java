@@ -6,17 +6,22 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RetriedRequests;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Access to the part of a bucket that is under a store's prefix. Only {@link #key} and {@link #object} convert between
@@ -40,7 +45,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      */
     record Contents(
             byte[] bytes,
-            String etag,
+            @Nullable String etag,
             @Nullable Instant modified,
             @Nullable Instant serverTime) {}
 
@@ -65,11 +70,26 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * even if it was not asked for them.
      */
     @Nullable
-    String object(String key) {
+    String object(@Nullable String listed) throws IOException {
+        String key = required(listed, "the name of an entry");
         return key.startsWith(name.prefix())
                         && S3Name.isPath(key.substring(name.prefix().length()))
                 ? key.substring(name.prefix().length())
                 : null;
+    }
+
+    /** Returns a field of an answer without which the work cannot go on. */
+    <T> T required(@Nullable T value, String field) throws IOException {
+        if (value == null || value.equals("")) {
+            throw new IOException("an answer of the server about " + name.place() + " lacks " + field
+                    + ": check the server and any proxy in front of it");
+        }
+        return value;
+    }
+
+    /** Returns a time of an answer; null if it is missing or zero. */
+    static @Nullable Instant known(@Nullable Instant time) {
+        return time == null || time.getEpochSecond() <= 0 ? null : time;
     }
 
     /** Returns the name of an object together with its bucket and prefix, for messages. */
@@ -81,7 +101,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * Writes an object with one request.
      *
      * @param more adds further settings to the request, such as conditions
-     * @return the object's ETag
+     * @return the object's ETag; empty if the server names none
      */
     String put(String object, byte[] bytes, Consumer<PutObjectRequest.Builder> more) throws IOException {
         return put(object, Body.of(bytes), BodySum.MD5, more);
@@ -94,7 +114,7 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         PutObjectRequest built = request.build();
         return requests.send(
                 "write " + describe(object),
-                () -> client.putObject(built, body.forRequest()).eTag());
+                () -> Objects.requireNonNullElse(client.putObject(built, body.forRequest()).eTag(), ""));
     }
 
     Contents get(String object) throws IOException {
@@ -104,7 +124,18 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                 GetObjectResponse response = input.response();
                 byte[] bytes = input.readAllBytes();
                 check(response, bytes);
-                return new Contents(bytes, response.eTag(), response.lastModified(), time(response.sdkHttpResponse()));
+                return new Contents(bytes, response.eTag(), known(response.lastModified()), time(response.sdkHttpResponse()));
+            }
+        });
+    }
+
+    /** Reads the first bytes of an object with a request that is not signed. */
+    byte[] getWithoutKeys(String object, int bytes) throws IOException {
+        return requests.send("read " + describe(object) + " without keys", () -> {
+            try (InputStream input = client.getObject(request -> request.bucket(bucket())
+                    .key(key(object))
+                    .overrideConfiguration(own -> own.credentialsProvider(AnonymousCredentialsProvider.create())))) {
+                return input.readNBytes(bytes);
             }
         });
     }
@@ -123,40 +154,47 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
     /**
      * Reads a range with one request.
      *
+     * @param version null means the current one
      * @return the number of bytes read. The positions of the buffers do not change
      */
-    long read(String object, long position, List<ByteBuffer> to) throws IOException {
+    long read(String object, @Nullable String version, long position, List<ByteBuffer> to) throws IOException {
         String range = "bytes=" + position + "-" + (position + ObjectStorage.remaining(to) - 1);
         return requests.send("read " + describe(object), () -> {
-            try (ResponseInputStream<GetObjectResponse> input = client.getObject(
-                    request -> request.bucket(bucket()).key(key(object)).range(range))) {
+            try (ResponseInputStream<GetObjectResponse> input = client.getObject(request ->
+                    request.bucket(bucket()).key(key(object)).versionId(version).range(range))) {
                 String got = input.response().contentRange();
                 if (got == null ? position != 0 : !got.startsWith("bytes " + position + "-")) {
+                    // Closing would read the rest, which may be terabytes.
+                    input.abort();
                     throw new IOException("the server was asked for " + range + " but sent " + got);
                 }
-                return readFully(input, to);
+                return readFully(input, position, to);
             }
         });
     }
 
-    private static long readFully(ResponseInputStream<GetObjectResponse> input, List<ByteBuffer> to)
+    private static long readFully(ResponseInputStream<GetObjectResponse> input, long position, List<ByteBuffer> to)
             throws IOException {
-        long announced = input.response().contentLength();
-        long expected = Math.min(ObjectStorage.remaining(to), announced);
         long count = 0;
         for (ByteBuffer buffer : to) {
-            int bytes = (int) Math.min(buffer.remaining(), expected - count);
             count += buffer.hasArray()
-                    ? input.readNBytes(buffer.array(), buffer.arrayOffset() + buffer.position(), bytes)
-                    : readInPieces(input, buffer.slice(buffer.position(), bytes));
+                    ? input.readNBytes(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining())
+                    : readInPieces(input, buffer.slice());
         }
-        if (count < expected) {
-            throw new EOFException("the answer ended after " + count + " of " + announced + " bytes");
+        if (count < ObjectStorage.remaining(to) && !endsAt(input.response(), position + count)) {
+            throw new EOFException("the answer ended after " + count + " of " + ObjectStorage.remaining(to) + " bytes");
         }
-        if (announced > expected) {
+        if (input.read() >= 0) {
             input.abort();
         }
         return count;
+    }
+
+    /** Whether an answer shows that its object has this length. Otherwise a short answer is no sign of damage. */
+    private static boolean endsAt(GetObjectResponse answer, long bytes) {
+        return answer.contentRange() == null
+                ? Objects.equals(answer.contentLength(), bytes)
+                : answer.contentRange().endsWith("/" + bytes);
     }
 
     /** Fills native memory through an array that is small enough to stay in the processor's cache. */
@@ -172,11 +210,40 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         return to.position();
     }
 
-    /** Returns the metadata of an object. If the request fails, the server's answer has no error code or message. */
+    /**
+     * Returns the metadata of an object, always with its length. If the request fails, the server's answer has no error
+     * code or message.
+     */
     HeadObjectResponse head(String object) throws IOException {
+        HeadObjectResponse answer = head(object, null);
+        if (answer.contentLength() != null) {
+            return answer;
+        }
+        // Some proxies drop this header. A listing has the length in its body.
+        Long listed = list(object, request -> request.maxKeys(1)).contents().stream()
+                .filter(one -> key(object).equals(one.key()))
+                .findFirst()
+                .map(S3Object::size)
+                .orElse(null);
+        return answer.toBuilder()
+                .contentLength(required(listed, "the length of " + object))
+                .build();
+    }
+
+    /** Returns the metadata of a version as the server sends it. A null version means the current one. */
+    HeadObjectResponse head(String object, @Nullable String version) throws IOException {
         return requests.send(
                 "read the metadata of " + describe(object),
-                () -> client.headObject(request -> request.bucket(bucket()).key(key(object))));
+                () -> client.headObject(
+                        request -> request.bucket(bucket()).key(key(object)).versionId(version)));
+    }
+
+    /** Returns only the first page of the objects with a prefix. */
+    ListObjectsV2Response list(String prefix, Consumer<ListObjectsV2Request.Builder> more) throws IOException {
+        return requests.send(
+                "list " + name.place(),
+                () -> client.listObjectsV2(
+                        request -> more.accept(request.bucket(bucket()).prefix(name.prefix() + prefix))));
     }
 
     /** Returns the server's time from the Date header of an answer, or null if there is none. */

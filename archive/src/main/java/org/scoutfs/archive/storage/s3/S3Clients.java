@@ -19,6 +19,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.ProcessCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -195,10 +196,17 @@ final class S3Clients {
         if (profile.isEmpty()) {
             return AwsCredentialsProviderChain.of(role);
         }
-        AwsCredentialsProvider named = ProfileCredentialsProvider.builder()
-                .profileFile(profiles)
-                .profileName(profileName())
-                .build();
+        String command = ofProfile("credential_process");
+        // The library would wait for that program without a limit, and all requests with it.
+        String limit = Math.max(1, environment.timeout().toSeconds()) + "s";
+        AwsCredentialsProvider named = command != null
+                ? ProcessCredentialsProvider.builder()
+                        .command(List.of("timeout", "-s", "KILL", limit, "sh", "-c", command))
+                        .build()
+                : ProfileCredentialsProvider.builder()
+                        .profileFile(profiles)
+                        .profileName(profileName())
+                        .build();
         return AwsCredentialsProviderChain.of(named, role);
     }
 

@@ -76,8 +76,11 @@ final class S3Deletion {
         }
         List<String> left = new ArrayList<>();
         for (S3Error error : errors) {
-            String name = bucket.object(error.key());
-            if (name != null && !error.code().equals("NoSuchKey")) {
+            String name = error.key() == null ? null : bucket.object(error.key());
+            if (name == null) {
+                return names;
+            }
+            if (!"NoSuchKey".equals(error.code())) {
                 left.add(name);
             }
         }

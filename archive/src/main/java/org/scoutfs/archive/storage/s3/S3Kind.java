@@ -1,6 +1,7 @@
 package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
+import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.StorageKind;
 import org.scoutfs.archive.storage.StorageOptions;
@@ -8,6 +9,9 @@ import org.scoutfs.host.Host;
 
 /** Opens places of the form {@code s3://BUCKET/PREFIX}. This class loads without Amazon's library. */
 public final class S3Kind implements StorageKind {
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)http://(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?(/.*)?");
+
     @Override
     public String scheme() {
         return "s3";
@@ -30,6 +34,19 @@ public final class S3Kind implements StorageKind {
         } catch (NoClassDefFoundError e) {
             throw withoutLibrary(place, e);
         }
+    }
+
+    /**
+     * Returns the server that a place reaches over a network without TLS; empty if there is none. Only {@code localhost}
+     * and addresses count as loopback, because other hosts may resolve another name differently.
+     *
+     * @param fullPlace of any kind of storage, as from {@link #fullPlace}
+     */
+    public static String plainServer(String fullPlace) {
+        String endpoint = fullPlace.startsWith("s3://")
+                ? S3Name.parse(fullPlace).options().getOrDefault(S3Settings.ENDPOINT, "")
+                : "";
+        return endpoint.startsWith("http://") && !LOOPBACK.matcher(endpoint).matches() ? endpoint : "";
     }
 
     private static IOException withoutLibrary(String place, NoClassDefFoundError cause) {

@@ -3,6 +3,7 @@ package org.scoutfs.archive.storage.s3;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.scoutfs.archive.storage.RejectedObjectException;
 import software.amazon.awssdk.services.s3.model.CompletedMultipartUpload;
@@ -44,12 +45,12 @@ final class S3Parts {
         UploadPartRequest request = request(number, part);
         Part same = existingParts.get(number);
         String etag =
-                same != null && same.size() == part.length() && Md5.of(part).matchesETag(same.eTag())
+                same != null && Objects.equals(same.size(), (long) part.length()) && same.eTag() != null && Md5.of(part).matchesETag(same.eTag())
                         ? same.eTag()
                         : upload(request, part);
         return CompletedPart.builder()
                 .partNumber(number)
-                .eTag(etag)
+                .eTag(bucket.required(etag, "the ETag of a part"))
                 .checksumCRC32C(request.checksumCRC32C())
                 .build();
     }

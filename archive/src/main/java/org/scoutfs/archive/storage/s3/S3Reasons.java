@@ -54,6 +54,10 @@ final class S3Reasons {
         if (failure.isPlainText()) {
             return server + " does not speak TLS there: write http:// instead of https://, or another port";
         }
+        if (failure.isWithoutCredentials() && S3Failure.text(failure.cause()).contains("ProcessCredentialsProvider")) {
+            return "there are no credentials: the credential_process of the profile has failed, or has taken more than"
+                    + " a minute; run it by hand to see why";
+        }
         if (failure.isWithoutCredentials()) {
             return "there are no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or write them into"
                     + " /etc/scoutfs/archive.conf, which only root can read, or into ~/.aws/credentials";

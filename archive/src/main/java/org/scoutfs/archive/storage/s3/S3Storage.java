@@ -3,9 +3,13 @@ package org.scoutfs.archive.storage.s3;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,8 @@ public final class S3Storage implements ObjectStorage {
     private final S3Deletion deletion;
     private final Versioning versioning;
     private final KeptVersions versions;
+    private final HostClock clock;
+    private final HostRandom random;
 
     /**
      * Whether the bucket is known to exist. From then on, a 404 without an error code means that the object is missing.
@@ -44,6 +50,8 @@ public final class S3Storage implements ObjectStorage {
         this.location = location;
         this.bucket = bucket;
         this.versioning = versioning;
+        this.clock = clock;
+        this.random = random;
         this.unfinished = new UnfinishedUploads(bucket, clock);
         this.checksums = new CrcProbe(bucket, clock, random);
         this.cold = new ColdObjects(bucket, clock);
@@ -126,7 +134,7 @@ public final class S3Storage implements ObjectStorage {
         }
         long count;
         try {
-            count = bucket.read(name, position, to);
+            count = bucket.read(name, null, position, to);
             cold.wasRead(name);
         } catch (RefusedException e) {
             if (e.status() != 416) {
@@ -167,14 +175,14 @@ public final class S3Storage implements ObjectStorage {
             return new Info(
                     name,
                     object.contentLength(),
-                    object.lastModified().getEpochSecond(),
+                    seconds(object.lastModified()),
                     cold.isCold(name, object),
                     ETags.normalize(object.eTag()));
         } catch (RefusedException e) {
             if (!e.isMissingObject() || !bucketIsKnown) {
                 // Answers to HEAD have no error message. If the bucket itself does not work, this listing fails with
                 // one.
-                ListObjectsV2Response _ = page(name, "", null, 1);
+                ListObjectsV2Response _ = bucket.list(name, request -> request.maxKeys(1));
                 bucketIsKnown = true;
             }
             if (e.isMissingObject()) {
@@ -191,41 +199,39 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
-        ListObjectsV2Response page = null;
-        do {
-            page = page(prefix, after, page == null ? null : page.nextContinuationToken(), null);
+        String top = bucket.name().prefix();
+        Pages<ListObjectsV2Response> pages = new Pages<>(
+                bucket,
+                "list " + bucket.name().place(),
+                last -> bucket.client()
+                        .listObjectsV2(request -> request.bucket(bucket.bucket())
+                                .prefix(top + prefix)
+                                .startAfter(after.isEmpty() || last != null ? null : top + after)
+                                .continuationToken(last == null ? null : last.nextContinuationToken())),
+                page -> Pages.Shape.of(page.name(), page.contents(), page.isTruncated(), page.nextContinuationToken()));
+        for (ListObjectsV2Response page = pages.next(); page != null; page = pages.next()) {
             for (S3Object object : page.contents()) {
                 String name = bucket.object(object.key());
                 if (name != null && name.compareTo(after) > 0 && !visitor.visit(info(name, object))) {
                     return;
                 }
             }
-        } while (Boolean.TRUE.equals(page.isTruncated()));
+        }
     }
 
     private Info info(String name, S3Object object) throws IOException {
         return new Info(
                 name,
-                object.size(),
-                object.lastModified().getEpochSecond(),
+                bucket.required(object.size(), "the length of " + name),
+                seconds(object.lastModified()),
                 cold.isInColdClass(name, object),
                 ETags.normalize(object.eTag()));
     }
 
-    private ListObjectsV2Response page(String prefix, String after, @Nullable String token, @Nullable Integer most)
-            throws IOException {
-        return bucket.requests()
-                .send(
-                        "list " + bucket.name().place(),
-                        () -> bucket.client()
-                                .listObjectsV2(request -> request.bucket(bucket.bucket())
-                                        .prefix(bucket.name().prefix() + prefix)
-                                        .startAfter(
-                                                after.isEmpty() || token != null
-                                                        ? null
-                                                        : bucket.name().prefix() + after)
-                                        .continuationToken(token)
-                                        .maxKeys(most)));
+    /** An object of unknown age counts as new, so that nothing is deleted for being old. */
+    private long seconds(@Nullable Instant modified) {
+        Instant known = S3Bucket.known(modified);
+        return known == null ? clock.wallTime().seconds() : known.getEpochSecond();
     }
 
     @Override
@@ -243,12 +249,35 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public String durabilityWarning() throws IOException {
-        List<String> servers = page("", "", null, 1).sdkHttpResponse().matchingHeaders("Server");
+        List<String> servers = bucket.list("", request -> request.maxKeys(1)).sdkHttpResponse().matchingHeaders("Server");
         return servers.stream().anyMatch(server -> server.contains("SeaweedFS"))
                 ? bucket.name().place() + " is on SeaweedFS, which by default confirms objects before they are on"
                         + " disk, so a power cut there can lose released files: see 'Servers that do"
                         + " not sync' in archive-s3.md"
                 : "";
+    }
+
+    @Override
+    public boolean isPublic() throws IOException {
+        String name = PUBLIC_PROBE + HexFormat.of().toHexDigits(random.nextLong());
+        byte[] contents = name.getBytes(StandardCharsets.US_ASCII);
+        // A place of contents may take only their class.
+        String _ = bucket.put(name, contents, request -> request.storageClass(bucket.settings().storageClass()));
+        try {
+            // A page for signing in may come with a status of success, so only the contents count.
+            return Arrays.equals(contents, bucket.getWithoutKeys(name, contents.length));
+        } catch (RefusedException e) {
+            if (e.isOverload()) {
+                throw e;
+            }
+            return e.code().equals(ColdObjects.CODE);
+        } finally {
+            try {
+                delete(List.of(name));
+            } catch (RefusedException e) {
+                // Keys that may not delete still serve for archiving.
+            }
+        }
     }
 
     @Override
@@ -266,18 +295,11 @@ public final class S3Storage implements ObjectStorage {
      * have been written after versioning was turned on.
      */
     private void headNewestAtTop() throws IOException {
-        ListObjectsV2Response top = bucket.requests()
-                .send(
-                        "list " + bucket.name().place(),
-                        () -> bucket.client()
-                                .listObjectsV2(request -> request.bucket(bucket.bucket())
-                                        .prefix(bucket.name().prefix())
-                                        .delimiter("/")));
-        Optional<String> newest = top.contents().stream()
-                .max(Comparator.comparing(S3Object::lastModified))
-                .map(object -> bucket.object(object.key()));
-        if (newest.isPresent()) {
-            Info _ = info(newest.get());
+        Optional<S3Object> newest = bucket.list("", request -> request.delimiter("/")).contents().stream()
+                .max(Comparator.comparingLong(object -> seconds(object.lastModified())));
+        String name = newest.isEmpty() ? null : bucket.object(newest.get().key());
+        if (name != null) {
+            Info _ = info(name);
         }
     }
 

@@ -33,7 +33,7 @@ final class S3TaggedObjects implements TaggedObjects {
             Duration age = contents.modified() == null || contents.serverTime() == null
                     ? null
                     : Duration.between(contents.modified(), contents.serverTime());
-            return new Tagged(contents.bytes(), contents.etag(), age);
+            return new Tagged(contents.bytes(), bucket.required(contents.etag(), "the ETag of " + name), age);
         } catch (RefusedException e) {
             if (e.isMissingObject()) {
                 return null;
@@ -80,7 +80,7 @@ final class S3TaggedObjects implements TaggedObjects {
             throws IOException {
         if (!refusesConditions) {
             try {
-                return bucket.put(name, bytes, condition);
+                return bucket.required(bucket.put(name, bytes, condition), "the ETag of " + name);
             } catch (RefusedException e) {
                 if (e.isConditionFailed()) {
                     return null;
@@ -91,6 +91,6 @@ final class S3TaggedObjects implements TaggedObjects {
                 refusesConditions = true;
             }
         }
-        return bucket.put(name, bytes, request -> {});
+        return bucket.required(bucket.put(name, bytes, request -> {}), "the ETag of " + name);
     }
 }

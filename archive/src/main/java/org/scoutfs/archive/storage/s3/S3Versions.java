@@ -1,7 +1,9 @@
 package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -16,14 +18,20 @@ import org.scoutfs.archive.storage.KeptVersions;
 import org.scoutfs.host.HostRandom;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CopyPartResult;
+import software.amazon.awssdk.services.s3.model.DeleteMarkerEntry;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.StorageClass;
 
 /** The versions in a bucket. Thread-safe. */
 record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implements KeptVersions {
     /** No server copies more with one request. */
     private static final long MAX_COPY_BYTES = 5L << 30;
+
+    /** A server that copies the wrong version shows that at the start. Verification reads the rest. */
+    private static final int COMPARED_BYTES = 64 << 10;
 
     @Override
     public Protection probe() throws IOException {
@@ -44,45 +52,52 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
 
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
-        ListObjectVersionsResponse page = null;
-        do {
-            ListObjectVersionsResponse last = page;
-            page = bucket.requests()
-                    .send(
-                            "list the versions in " + bucket.name().place(),
-                            () -> bucket.client()
-                                    .listObjectVersions(request -> request.bucket(bucket.bucket())
-                                            .prefix(bucket.name().prefix() + prefix)
-                                            .keyMarker(last == null ? null : last.nextKeyMarker())
-                                            .versionIdMarker(last == null ? null : last.nextVersionIdMarker())));
+        Pages<ListObjectVersionsResponse> pages = new Pages<>(
+                bucket,
+                "list the versions in " + bucket.name().place(),
+                last -> bucket.client()
+                        .listObjectVersions(request -> request.bucket(bucket.bucket())
+                                .prefix(bucket.name().prefix() + prefix)
+                                .keyMarker(last == null ? null : last.nextKeyMarker())
+                                .versionIdMarker(last == null ? null : last.nextVersionIdMarker())),
+                page -> Pages.Shape.of(
+                        page.name(),
+                        Stream.concat(page.versions().stream(), page.deleteMarkers().stream()).toList(),
+                        page.isTruncated(),
+                        page.nextKeyMarker(),
+                        page.nextVersionIdMarker()));
+        for (ListObjectVersionsResponse page = pages.next(); page != null; page = pages.next()) {
             for (Version version : versionsOf(page)) {
                 visitor.visit(version);
             }
-        } while (Boolean.TRUE.equals(page.isTruncated()));
+        }
     }
 
     /** The library has separate lists of versions and markers. This puts the names back into the server's order. */
-    private List<Version> versionsOf(ListObjectVersionsResponse page) {
-        return Stream.concat(
-                        page.versions().stream()
-                                .map(one -> new Version(
-                                        name(one.key()),
-                                        one.versionId(),
-                                        one.lastModified(),
-                                        one.size(),
-                                        ETags.normalize(one.eTag()),
-                                        one.isLatest())),
-                        page.deleteMarkers().stream()
-                                .map(one -> new Version(
-                                        name(one.key()), one.versionId(), one.lastModified(), -1, "", one.isLatest())))
-                .filter(version -> !version.name().isEmpty())
-                .sorted(Comparator.comparing(
-                        version -> version.name().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned))
-                .toList();
+    private List<Version> versionsOf(ListObjectVersionsResponse page) throws IOException {
+        List<Version> all = new ArrayList<>();
+        for (ObjectVersion one : page.versions()) {
+            long bytes = bucket.required(one.size(), "the length of a version");
+            all.add(version(one.key(), one.versionId(), one.lastModified(), bytes, one.eTag(), one.isLatest()));
+        }
+        for (DeleteMarkerEntry one : page.deleteMarkers()) {
+            all.add(version(one.key(), one.versionId(), one.lastModified(), -1, null, one.isLatest()));
+        }
+        all.removeIf(version -> version.name().isEmpty());
+        all.sort(Comparator.comparing(
+                version -> version.name().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned));
+        return all;
     }
 
-    private String name(String key) {
-        return Objects.requireNonNullElse(bucket.object(key), "");
+    private Version version(String key, String id, Instant time, long bytes, @Nullable String etag, Boolean current)
+            throws IOException {
+        return new Version(
+                Objects.requireNonNullElse(bucket.object(key), ""),
+                bucket.required(id, "the id of a version"),
+                bucket.required(S3Bucket.known(time), "the time of a version"),
+                bytes,
+                ETags.normalize(etag),
+                bucket.required(current, "which version is the current one"));
     }
 
     @Override
@@ -103,12 +118,7 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
     public boolean makeCurrent(Version version) throws IOException {
         String key = bucket.key(version.name());
         String what = "copy an earlier version of " + bucket.describe(version.name());
-        HeadObjectResponse object = bucket.requests()
-                .send(
-                        what,
-                        () -> bucket.client()
-                                .headObject(request ->
-                                        request.bucket(bucket.bucket()).key(key).versionId(version.id())));
+        HeadObjectResponse object = bucket.head(version.name(), version.id());
         // MinIO shows the name of a tier as the class, and refuses it in a write.
         String storageClass =
                 object.storageClass() == StorageClass.UNKNOWN_TO_SDK_VERSION ? null : object.storageClassAsString();
@@ -128,7 +138,6 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
                                                 .destinationKey(key)
                                                 .storageClass(storageClass)));
             }
-            return true;
         } catch (RefusedException e) {
             if (!List.of(ColdObjects.CODE, "ObjectNotInActiveTierError").contains(e.code())) {
                 throw e;
@@ -136,6 +145,29 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
             cold.orderVersion(version.name(), version.id(), object);
             return false;
         }
+        if (!isCurrent(version)) {
+            throw new IOException("cannot " + what + ": the server reports a success, but readers still get other"
+                    + " bytes; get the version " + version.id() + " back with the tools of that server");
+        }
+        return true;
+    }
+
+    /** Whether readers now get the bytes of a version. With KMS or other parts, a right copy has a new ETag. */
+    private boolean isCurrent(Version version) throws IOException {
+        HeadObjectResponse copy = bucket.head(version.name());
+        if (copy.contentLength() != version.bytes()) {
+            return false;
+        }
+        if (version.bytes() == 0
+                || !version.checksum().isEmpty() && version.checksum().equals(ETags.normalize(copy.eTag()))) {
+            return true;
+        }
+        return cold.isCold(version.name(), copy) || start(version, null).equals(start(version, version.id()));
+    }
+
+    private ByteBuffer start(Version version, @Nullable String id) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(COMPARED_BYTES, version.bytes()));
+        return bytes.limit((int) bucket.read(version.name(), id, 0, List.of(bytes)));
     }
 
     /** The parts are those of the upload, so that the copy usually gets the same ETag, which the store has noted. */
@@ -149,7 +181,7 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
             for (long at = 0; at < version.bytes(); at += partBytes) {
                 int number = parts.size() + 1;
                 String range = "bytes=" + at + "-" + (Math.min(version.bytes(), at + partBytes) - 1);
-                String etag = bucket.requests()
+                CopyPartResult copied = bucket.requests()
                         .send(
                                 what,
                                 () -> bucket.client()
@@ -161,8 +193,8 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
                                                 .destinationKey(key)
                                                 .uploadId(id)
                                                 .partNumber(number)))
-                        .copyPartResult()
-                        .eTag();
+                        .copyPartResult();
+                String etag = bucket.required(copied == null ? null : copied.eTag(), "the ETag of a part");
                 parts.add(CompletedPart.builder().partNumber(number).eTag(etag).build());
             }
             String _ = upload.finish(parts, version.bytes());

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +75,7 @@ final class UnfinishedUploads {
 
     /** Starts an upload, and returns its id. */
     static String start(S3Bucket bucket, String name, @Nullable String storageClass, BodySum sum) throws IOException {
-        return bucket.requests()
+        String id = bucket.requests()
                 .send(
                         "begin the upload of " + bucket.describe(name),
                         () -> bucket.client()
@@ -83,6 +84,7 @@ final class UnfinishedUploads {
                                         .checksumAlgorithm(sum.announced())
                                         .storageClass(storageClass))
                                 .uploadId());
+        return bucket.required(id, "the id of an upload");
     }
 
     /**
@@ -104,7 +106,7 @@ final class UnfinishedUploads {
             Listed listed = parts(one.object, id);
             if (listed != null && isIdle(one.upload, listed.parts, now.minus(MAX_IDLE))) {
                 abort(bucket, one.object, id);
-                freed += listed.parts.stream().mapToLong(Part::size).sum();
+                freed += listed.parts.stream().mapToLong(part -> Objects.requireNonNullElse(part.size(), 0L)).sum();
             }
         }
         nextPollNanos = clock.nanoTime() + POLL_NANOS;
@@ -117,7 +119,8 @@ final class UnfinishedUploads {
     }
 
     private static boolean isBefore(@Nullable Instant time, Instant border) {
-        return time == null || time.isBefore(border);
+        Instant known = S3Bucket.known(time);
+        return known != null && known.isBefore(border);
     }
 
     /** Returns the unfinished uploads under a prefix; none if the server cannot list them. */
@@ -142,25 +145,29 @@ final class UnfinishedUploads {
 
     private List<Found> listed(String prefix) throws IOException {
         List<Found> found = new ArrayList<>();
-        ListMultipartUploadsResponse page = null;
-        do {
-            ListMultipartUploadsResponse last = page;
-            page = bucket.requests()
-                    .send(
-                            "list uploads into " + bucket.name().place(),
-                            () -> bucket.client()
-                                    .listMultipartUploads(request -> request.bucket(bucket.bucket())
-                                            .prefix(bucket.name().prefix() + prefix)
-                                            .keyMarker(last == null ? null : last.nextKeyMarker())
-                                            .uploadIdMarker(last == null ? null : last.nextUploadIdMarker())));
+        Pages<ListMultipartUploadsResponse> pages = new Pages<>(
+                bucket,
+                "list uploads into " + bucket.name().place(),
+                last -> bucket.client()
+                        .listMultipartUploads(request -> request.bucket(bucket.bucket())
+                                .prefix(bucket.name().prefix() + prefix)
+                                .keyMarker(last == null ? null : last.nextKeyMarker())
+                                .uploadIdMarker(last == null ? null : last.nextUploadIdMarker())),
+                page -> Pages.Shape.of(
+                        page.bucket(),
+                        page.uploads(),
+                        page.isTruncated(),
+                        page.nextKeyMarker(),
+                        page.nextUploadIdMarker()));
+        for (ListMultipartUploadsResponse page = pages.next(); page != null; page = pages.next()) {
             Instant time = S3Bucket.time(page.sdkHttpResponse());
             for (MultipartUpload upload : page.uploads()) {
                 String object = bucket.object(upload.key());
-                if (object != null) {
+                if (object != null && upload.uploadId() != null) {
                     found.add(new Found(object, upload, time));
                 }
             }
-        } while (Boolean.TRUE.equals(page.isTruncated()));
+        }
         return found;
     }
 
@@ -181,20 +188,21 @@ final class UnfinishedUploads {
 
     private Listed listedParts(String name, String uploadId) throws IOException {
         List<Part> parts = new ArrayList<>();
-        ListPartsResponse page = null;
-        do {
-            ListPartsResponse last = page;
-            page = bucket.requests()
-                    .send(
-                            "list parts of " + bucket.describe(name),
-                            () -> bucket.client()
-                                    .listParts(request -> request.bucket(bucket.bucket())
-                                            .key(bucket.key(name))
-                                            .uploadId(uploadId)
-                                            .partNumberMarker(last == null ? null : last.nextPartNumberMarker())));
+        ChecksumAlgorithm announced = null;
+        Pages<ListPartsResponse> pages = new Pages<>(
+                bucket,
+                "list parts of " + bucket.describe(name),
+                last -> bucket.client()
+                        .listParts(request -> request.bucket(bucket.bucket())
+                                .key(bucket.key(name))
+                                .uploadId(uploadId)
+                                .partNumberMarker(last == null ? null : last.nextPartNumberMarker())),
+                page -> Pages.Shape.of(page.bucket(), page.parts(), page.isTruncated(), page.nextPartNumberMarker()));
+        for (ListPartsResponse page = pages.next(); page != null; page = pages.next()) {
             parts.addAll(page.parts());
-        } while (Boolean.TRUE.equals(page.isTruncated()));
-        return new Listed(parts, page.checksumAlgorithm());
+            announced = page.checksumAlgorithm();
+        }
+        return new Listed(parts, announced);
     }
 
     /** Removes an unfinished upload. One that is already gone is not an error. */

@@ -2,9 +2,11 @@ package org.scoutfs.archive.storage.s3;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.KeptVersions.Protection;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -32,9 +34,15 @@ record VersionProbe(S3Bucket bucket, String name) {
         if (!exists()) {
             return Protection.DELETABLE;
         }
+        // With this header, MinIO removes all versions for anybody who may delete, unless the bucket has Object Lock.
+        // Other servers ignore it.
+        String marker = hide(own -> own.putHeader("x-minio-force-delete", "true"));
+        if (marker == null ? !exists() : isGone(version)) {
+            return Protection.DELETABLE;
+        }
         // Retention protects a new version, and says nothing about old ones. Markers have no retention, so they show
         // the right itself.
-        String marker = hide();
+        marker = marker == null ? hide() : marker;
         if (marker == null) {
             return bucket.head(name).objectLockMode() == null ? Protection.PROTECTED : Protection.UNKNOWN;
         }
@@ -48,8 +56,14 @@ record VersionProbe(S3Bucket bucket, String name) {
 
     /** Deletes the object in the ordinary way. Returns the id of the marker; null if there is none. */
     private @Nullable String hide() throws IOException {
+        return hide(_ -> {});
+    }
+
+    private @Nullable String hide(Consumer<AwsRequestOverrideConfiguration.Builder> more) throws IOException {
         return attempt(() -> bucket.client()
-                        .deleteObject(request -> request.bucket(bucket.bucket()).key(bucket.key(name))))
+                        .deleteObject(request -> request.bucket(bucket.bucket())
+                                .key(bucket.key(name))
+                                .overrideConfiguration(more)))
                 .map(answer -> answer.versionId())
                 .orElse(null);
     }
@@ -76,6 +90,19 @@ record VersionProbe(S3Bucket bucket, String name) {
                 throw e;
             }
             return Optional.empty();
+        }
+    }
+
+    /** Amazon refuses this request without the right to read versions. Its marker is then the evidence. */
+    private boolean isGone(String version) throws IOException {
+        try {
+            HeadObjectResponse _ = bucket.head(name, version);
+            return false;
+        } catch (RefusedException e) {
+            if (e.status() != 403 && e.status() != 404) {
+                throw e;
+            }
+            return e.status() == 404;
         }
     }
 

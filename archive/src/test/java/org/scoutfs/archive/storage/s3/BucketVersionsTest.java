@@ -150,6 +150,25 @@ class BucketVersionsTest {
     }
 
     @Test
+    void failsIfTheServerIgnoresARequestOrAnAgentStartsMeanwhile() throws Exception {
+        put("settings", "sound");
+        long before = moment();
+        put("store", "junk!!");
+        proxy.answer(1, "PUT", "/store", _ -> HttpMessage.answer(200, "<CopyObjectResult/>"));
+        assertThatThrownBy(() -> rewind(before, false)).hasMessageContaining("readers still get other bytes");
+
+        storage.delete(List.of("settings"));
+        proxy.answer(1, "DELETE", "versionId", _ -> HttpMessage.answer(204, ""));
+        assertThatThrownBy(() -> rewind(before, false)).hasMessageContaining("settings is not rewound");
+
+        proxy.answer(1, "DELETE", "versionId", request -> {
+            put("lock", "");
+            return proxy.forward(request);
+        });
+        assertThatThrownBy(() -> rewind(before, false)).hasMessageContaining("lock is not rewound");
+    }
+
+    @Test
     void keepsLaterContentsAndNeighboursAndCanGoForwardAgain() throws Exception {
         long early = moment();
         for (String name : List.of("packs/later", "catalog/later", "neighbour/store")) {
@@ -254,8 +273,18 @@ class BucketVersionsTest {
         proxy.answer(2, "DELETE", "versionId", _ -> HttpMessage.error(403, "AccessDenied", ""));
         assertThat(storage.versions().probe()).isEqualTo(Protection.DELETABLE);
 
-        // Retention protects the new version, but the keys have the right.
+        // Only MinIO's forced deletion works.
         proxy.filter("POST", "delete", _ -> HttpMessage.error(403, "AccessDenied", ""));
+        assertThat(storage.versions().probe()).isEqualTo(Protection.DELETABLE);
+
+        // Retention protects the new version, but the keys have the right.
+        proxy.answer(1, "DELETE", "versionId", _ -> HttpMessage.error(403, "AccessDenied", ""));
+        proxy.filter(
+                "DELETE",
+                "",
+                request -> request.header("x-minio-force-delete").isEmpty()
+                        ? null
+                        : HttpMessage.error(400, "InvalidRequest", ""));
         assertThat(storage.versions().probe()).isEqualTo(Protection.RETAINED);
 
         proxy.filter("DELETE", "versionId", _ -> HttpMessage.error(403, "AccessDenied", ""));

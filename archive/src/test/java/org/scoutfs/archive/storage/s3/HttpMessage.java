@@ -83,6 +83,16 @@ record HttpMessage(String first, List<String> headers, byte[] body) {
         return Integer.parseInt(line(input).split(";", 2)[0], 16);
     }
 
+    /** Returns this answer in one chunk, without a length. */
+    HttpMessage chunked() {
+        String text = Integer.toHexString(body.length) + "\r\n" + new String(body, StandardCharsets.ISO_8859_1)
+                + "\r\n0\r\n\r\n";
+        return without("Content-Length")
+                .with("Transfer-Encoding: chunked")
+                .with("X-Keep-Chunks: yes")
+                .with(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
     HttpMessage with(byte[] newBody) {
         return new HttpMessage(first, headers, newBody);
     }

@@ -21,6 +21,8 @@ class LifecycleRecipeTest {
                 "expected/latest",
                 "verification",
                 "status/a",
+                "stamps/a",
+                "objects/stamps/a",
                 "uses/a",
                 "reads/a",
                 "staged/a"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.Charset;
@@ -67,6 +68,50 @@ class S3AccessTest extends S3Fixture {
         assertThatThrownBy(this::put)
                 .hasMessageContainingAll(file.toString(), "line 3")
                 .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void aCredentialProcessGivesKeysOrIsEnded() throws IOException {
+        String keys = "{\"Version\":1,\"AccessKeyId\":\"%s\",\"SecretAccessKey\":\"%s\"}"
+                .formatted(server.accessKey(), server.secretKey());
+        credentials("[default]\ncredential_process = echo '" + keys + "'\n", StandardCharsets.UTF_8);
+        put();
+        credentials("[default]\ncredential_process = sleep 1000 | cat\n", StandardCharsets.UTF_8);
+        client.timeout(Duration.ofSeconds(1));
+        assertThatThrownBy(this::put).hasMessageContaining("credential_process");
+    }
+
+    /** The JVM reads the name of its hosts file only once, so this needs another one. */
+    @Test
+    void theSecondAddressOfANameIsTriedIfTheFirstIsDown() throws Exception {
+        int port = faulty.endpoint().getPort();
+        Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.2 gateways.test\n127.0.0.1 gateways.test\n");
+        ProcessBuilder writer = new ProcessBuilder(
+                        ProcessHandle.current().info().command().orElseThrow(),
+                        "-Djdk.net.hosts.file=" + hosts,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Writer.class.getName(),
+                        store + "?endpoint=http://gateways.test:" + port)
+                .redirectErrorStream(true);
+        writer.environment().clear();
+        writer.environment().putAll(server.environment());
+        try (Socket down = new Socket()) {
+            down.bind(new InetSocketAddress("127.0.0.2", port));
+            Process process = writer.start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.waitFor()).as(output).isZero();
+        }
+    }
+
+    static final class Writer {
+        private Writer() {}
+
+        static void main(String[] words) throws IOException {
+            try (ObjectStorage storage = new TestClient(System.getenv()).open(words[0])) {
+                storage.put("a", new byte[1]);
+            }
+        }
     }
 
     private Path webIdentity() throws IOException {

@@ -294,6 +294,20 @@ class LateProcessTest {
     }
 
     @Test
+    void aPruneThatIsStoppedSaysWhatItHasRemoved() throws Exception {
+        long ino = f.archived(100);
+        f.publish();
+        f.volume.unlink(ino);
+        f.publish();
+        f.pass(2 * DAY);
+        hangAt("list", "packs", () -> change(settings -> settings.with(Setting.KEEP_PAST, 90 * DAY)));
+        Prune prune = new Prune(f.volume, f.store, f.agent.host, f.agent.log, f.keepPast(DAY, DAY));
+        assertThatThrownBy(prune::run).hasMessageContaining("keep-past was raised");
+        prune.reportInterruption();
+        assertThat(f.output()).contains("has removed at least 1 state and 0 objects");
+    }
+
+    @Test
     void aPruneLeavesNoOldNoteOfTheKeptStates() throws Exception {
         f.archived(100);
         f.publish();

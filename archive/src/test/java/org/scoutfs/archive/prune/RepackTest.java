@@ -105,6 +105,31 @@ class RepackTest {
     }
 
     @Test
+    void theSpareOfADamagedCopyMovesWithoutAnAlert() throws Exception {
+        f = new PruneFixture(dir, 4);
+        inos = f.archived(10, 10_000);
+        long ino = inos.getFirst();
+        CopyLocation spare = f.place(ino);
+        inos.subList(1, inos.size()).forEach(f.volume::unlink);
+        // An agent was killed before it set the record, and the next one archives the file again.
+        f.volume.inode(ino).record = null;
+        f.volume.inode(ino).moreRecords.clear();
+        f.volume.write(ino, f.volume.inode(ino).bytes);
+        f.volume.inode(ino).version = spare.name().version();
+        f.archive();
+        f.publish();
+        assertThat(f.place(ino)).isNotEqualTo(spare);
+        f.flipByte(f.place(ino).object(), 5000);
+        f.store.damage().set(ino, "damaged");
+
+        f.run(0, 0, false);
+
+        assertThat(f.output()).doesNotContain("about to be destroyed");
+        assertThat(f.path(spare.object())).doesNotExist();
+        assertThat(f.contents(spare)).isEqualTo(f.volume.inode(ino).bytes);
+    }
+
+    @Test
     void aPackWithADamagedCopyStays() throws Exception {
         make(dir, 3);
         f.flipByte(pack, 0);

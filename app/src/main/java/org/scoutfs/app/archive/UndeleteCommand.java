@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.RestoringCommand;
 import org.scoutfs.archive.ask.AgentQuestions;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.past.DeletedFile;
 import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.archive.past.HistoryQuestions;
 import org.scoutfs.archive.past.HistoryQuestions.Found;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "undelete",
         exitCodeList = {
-            "1:The command failed for some names.",
+            "1:The command failed for some names, or a directory lacks names that were removed just before it.",
             "3:Everything was restored, except where a different file already exists under the name" + " and was kept.",
             "130:SIGINT has stopped the command. Repeat it to resume.",
             "143:SIGTERM has stopped the command. Repeat it to resume."
@@ -68,6 +69,14 @@ final class UndeleteCommand extends RestoringCommand {
 
     /** The maximum number of cold files that are postponed. Further ones are waited for one at a time. */
     private static final int MAX_COLD_FILES = 100_000;
+
+    /**
+     * A name that was last seen so many states or seconds before the restored state has probably gone with the same
+     * {@code rm -r}. Merges add states, and the numbers of different stores cannot be compared.
+     */
+    private static final int CLOSE_STATES = 4;
+
+    private static final long CLOSE_SECONDS = 600;
 
     private static final int OWNER_READ_WRITE = 0600;
 
@@ -102,7 +111,7 @@ final class UndeleteCommand extends RestoringCommand {
         }
         long latest = at == null ? Long.MAX_VALUE : at.unixSeconds();
         try (Host host = Host.system()) {
-            AgentQuestions questions = new AgentQuestions(host.clock());
+            AgentQuestions questions = new AgentQuestions(host.clock()).expectingAgent();
             paths.forEach(path -> undelete(path, latest, true, questions, host.clock()));
             for (int i = 0; i < cold.size() && !isStopped(); i++) {
                 undelete(cold.get(i), latest, false, questions, host.clock());
@@ -218,15 +227,20 @@ final class UndeleteCommand extends RestoringCommand {
 
     /**
      * Points out files that were removed from a directory before the restored state. After {@code rm dir/*}, or an
-     * {@code rm -r} that took several states, the directory's last state lacks them.
+     * {@code rm -r} that took several states, the directory's last state lacks them. It is a failure if they
+     * went shortly before that state, because the user then gets only a part of what was removed.
      */
     private void reportEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
         LongSummaryStatistics times = new LongSummaryStatistics();
+        LongSummaryStatistics numbers = new LongSummaryStatistics();
         try {
             path.findDeleted(questions, files -> {
-                files.stream()
-                        .filter(file -> file.state().compareTo(restored) < 0)
-                        .forEach(file -> times.accept(file.state().unixSeconds()));
+                for (DeletedFile file : files) {
+                    if (file.state().seq() < restored.seq()) {
+                        times.accept(file.state().unixSeconds());
+                        numbers.accept(file.state().number());
+                    }
+                }
                 return !isStopped();
             });
         } catch (FsException | IOException e) {
@@ -239,6 +253,10 @@ final class UndeleteCommand extends RestoringCommand {
             remark(Counted.of(times.getCount(), "name was", "names were") + " removed from '" + path
                     + "' earlier, and did not come back; 'scoutfs archive deleted' lists them with their times. For the"
                     + " last ones, repeat this command with --at '" + LogRow.time(times.getMax()) + "'");
+            if (Math.abs(restored.number() - numbers.getMax()) <= CLOSE_STATES
+                    || restored.unixSeconds() - times.getMax() <= CLOSE_SECONDS) {
+                failed(path.toString(), Errno.ENODATA, "only a part of the directory is back");
+            }
         }
         String earlier = path.earlierHistory(questions);
         if (!earlier.isEmpty()) {

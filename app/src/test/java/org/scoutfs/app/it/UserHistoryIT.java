@@ -78,7 +78,8 @@ class UserHistoryIT {
         agent.succeed(SECONDS, "run", "--once");
         withoutAgent = run(ALICE, "scoutfs log shared/file").output();
         agent.start("--stage-only");
-        awaitAgent();
+        // It waits for the agent, which is only starting.
+        shell(ALICE, "mkdir shared/early; scoutfs undelete --into shared/early shared/file");
     }
 
     private static void awaitAgent() {
@@ -227,18 +228,29 @@ class UserHistoryIT {
                 .hasSize(3000)
                 .doesNotHaveDuplicates();
 
-        String told = shell(ALICE, "scoutfs undelete shared/emptied");
+        String told = partly("shared/emptied");
         assertThat(told).contains("3 names were removed from 'shared/emptied' earlier");
-        String option = told.substring(told.indexOf("--at")).strip();
+        String option = atOption(told);
         assertThat(shell(ALICE, "scoutfs undelete shared/emptied " + option + "; scoutfs deleted shared/emptied"))
                 .contains("no deleted file of yours");
     }
 
+    private static String partly(String directory) throws Exception {
+        Programs.Result result = run(ALICE, "scoutfs undelete " + directory);
+        assertThat(result.output()).contains("only a part of the directory is back");
+        assertThat(result.exitCode()).isOne();
+        return result.output();
+    }
+
+    private static String atOption(String told) {
+        return told.substring(told.indexOf("--at")).lines().findFirst().orElseThrow();
+    }
+
     @Test
     void aDirectoryWhoseRemovalTookTwoStatesSaysWhatItLacks() throws Exception {
-        String output = shell(ALICE, "scoutfs undelete shared/halfway");
+        String output = partly("shared/halfway");
         assertThat(output).contains("1 name was removed from 'shared/halfway' earlier");
-        String option = output.substring(output.indexOf("--at")).strip();
+        String option = atOption(output);
         assertThat(shell(ALICE, "scoutfs undelete shared/halfway " + option + "; ls shared/halfway"))
                 .endsWith("first\nlast\n");
     }

@@ -291,7 +291,7 @@ final class AgentSession implements AutoCloseable {
         if (mailbox == null) {
             return;
         }
-        List<Answerer> answerers = new ArrayList<>(HistoryAnswers.of(volume, stores));
+        List<Answerer> answerers = new ArrayList<>(HistoryAnswers.of(volume, stores, context.log()::problem));
         answerers.add(new Explainer(
                 context,
                 store -> tasks.stream()

@@ -28,6 +28,12 @@ public final class AgentQuestions {
         this.clock = clock;
     }
 
+    /** Lets the first question wait for an agent that is starting, as later ones wait for one that restarts. */
+    public AgentQuestions expectingAgent() {
+        agentSeen = true;
+        return this;
+    }
+
     /**
      * Sends a question to the agent, and returns its answer.
      *

@@ -3,11 +3,14 @@ package org.scoutfs.archive.past;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.Answerer;
@@ -63,8 +66,11 @@ public final class HistoryAnswers {
     /** The catalogs that were asked so far, by their places. Each remembers its states. */
     private final Map<String, Catalog> catalogs = new ConcurrentHashMap<>();
 
-    /** The time at which a question first found a store away; null while all stores answer. */
-    private volatile @Nullable Long awaySinceNanos;
+    /** The ids of the stores that the last question found away. */
+    private volatile Set<Long> away = Set.of();
+
+    /** The time at which a question first missed the store that went away last. */
+    private volatile long awaySinceNanos;
 
     /** Tests whether the last history of a catalog is the volume's current history. */
     @FunctionalInterface
@@ -112,7 +118,7 @@ public final class HistoryAnswers {
         this.open = new OpenStates(stores.clock());
     }
 
-    public static List<Answerer> of(Volume volume, StoreSet stores) {
+    public static List<Answerer> of(Volume volume, StoreSet stores, Consumer<String> problems) {
         Follows follows = new Follows() {
             @Override
             public boolean test(ArchiveStore store) throws FsException, IOException {
@@ -124,7 +130,7 @@ public final class HistoryAnswers {
                 return History.isStillCurrent(volume, inherited.retired(), inherited.storage());
             }
         };
-        return new HistoryAnswers(stores, follows, PresentFiles.of(volume), stores.clock()).answerers();
+        return new HistoryAnswers(stores, follows, PresentFiles.of(volume, problems), stores.clock()).answerers();
     }
 
     List<Answerer> answerers() {
@@ -144,8 +150,10 @@ public final class HistoryAnswers {
     private List<Found> catalogs(List<IOException> failures) throws FsException {
         List<Found> own = new ArrayList<>();
         List<Found> inherited = new ArrayList<>();
-        List<ArchiveStore> answering = stores.answering();
-        for (ArchiveStore store : answering) {
+        Set<Long> absent = new HashSet<>();
+        stores.missing().forEach(store -> absent.add(store.id()));
+        stores.all().forEach(store -> absent.add(store.id()));
+        for (ArchiveStore store : stores.answering()) {
             try {
                 if (follows.test(store)) {
                     add(store.storage(), own);
@@ -155,17 +163,15 @@ public final class HistoryAnswers {
                         add(one.storage(), inherited);
                     }
                 }
+                absent.remove(store.id());
             } catch (IOException e) {
                 failures.add(failure(store.location(), e));
             }
         }
-        if (failures.isEmpty()
-                && stores.missing().isEmpty()
-                && answering.size() == stores.all().size()) {
-            awaySinceNanos = null;
-        } else if (awaySinceNanos == null) {
+        if (!away.containsAll(absent)) {
             awaySinceNanos = clock.nanoTime();
         }
+        away = absent;
         return Stream.concat(own.stream(), inherited.stream()).toList();
     }
 
@@ -264,21 +270,44 @@ public final class HistoryAnswers {
         answer.writeLong(seconds == null ? 0 : seconds);
     }
 
+    /**
+     * Searches the newest catalog. After a retirement, the pages go on in the catalogs that reach further back. Their
+     * positions then begin with a negative number: the complement of the seq with which the searched past begins.
+     */
     private Messages.Writing deleted(Asker asker, Messages.In question) throws FsException, IOException {
         List<byte[]> names = question.names();
         long searchedIno = question.readLong();
-        List<Long> from = question.positions();
+        List<Long> positions = question.positions();
+        int marks = positions.isEmpty() || positions.getFirst() >= 0 ? 0 : 1;
+        long before = marks == 0 ? Long.MAX_VALUE : ~positions.getFirst();
         return answer -> {
-            DeletedPage page = Objects.requireNonNull(firstResult((catalog, states) -> new DeletedSearch(
-                            new StateRow(catalog, states),
-                            asker,
-                            names,
-                            searchedIno,
-                            present,
-                            DeletedSearch.Limits.USUAL)
-                    .page(from)));
-            answer.deleted(page.files());
-            answer.positions(page.next());
+            DeletedPage found = firstResult((catalog, states) -> {
+                long first = states.getFirst().seq();
+                if (first >= before) {
+                    return null;
+                }
+                DeletedPage page = new DeletedSearch(
+                                new StateRow(catalog, states),
+                                asker,
+                                names,
+                                searchedIno,
+                                present,
+                                DeletedSearch.Limits.USUAL)
+                        .page(positions.subList(marks, positions.size()));
+                List<Long> next = new ArrayList<>(page.next());
+                if (!next.isEmpty()) {
+                    next.addAll(0, positions.subList(0, marks));
+                } else if (!stores.inheritances().isEmpty()) {
+                    next.add(~first);
+                }
+                return new DeletedPage(
+                        page.files().stream()
+                                .filter(file -> file.state().seq() < before)
+                                .toList(),
+                        next);
+            });
+            answer.deleted(found == null ? List.of() : found.files());
+            answer.positions(found == null ? List.of() : found.next());
         };
     }
 
@@ -387,12 +416,11 @@ public final class HistoryAnswers {
      * give other contents amid a file. So the command waits for a store that is away: it repeats a question on EAGAIN.
      */
     private Refusal stateIsGone() {
-        Long since = awaySinceNanos;
-        if (since == null) {
+        if (away.isEmpty()) {
             return new Refusal(Errno.ESTALE, "the state of the catalog was pruned meanwhile: repeat the command");
         }
         return new Refusal(
-                clock.nanoTime() - since < OUTAGE_NANOS ? Errno.EAGAIN : Errno.ESTALE,
+                clock.nanoTime() - awaySinceNanos < OUTAGE_NANOS ? Errno.EAGAIN : Errno.ESTALE,
                 "the state of the catalog is in no store that answers: repeat the command to use another store");
     }
 

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.ioctl.Asker;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
@@ -38,7 +40,7 @@ interface PresentFiles {
         return null;
     }
 
-    static PresentFiles of(Volume volume) {
+    static PresentFiles of(Volume volume, Consumer<String> problems) {
         return new PresentFiles() {
             private static final int MAX_CHANGED = 100_000;
 
@@ -73,7 +75,7 @@ interface PresentFiles {
                     changed.addAll(indexes.directoriesAbove(changed));
                     return changed;
                 } catch (FsException e) {
-                    // The search then skips nothing.
+                    problems.accept("cannot read the last changes, so 'deleted' takes longer: " + Reason.of(e));
                     return null;
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();

@@ -214,15 +214,19 @@ class HistoryAnswersTest {
         WrittenStates other = new WrittenStates(dir.resolve("unused"), dir.resolve("other"));
         other.publish();
         AdjustableClock clock = new AdjustableClock();
+        WrittenStates gone = new WrittenStates(dir.resolve("unused2"), dir.resolve("unused3"), dir.resolve("gone"));
         Follows outage = asked -> {
-            if (asked.id() == store.id() && !follows) {
+            if (asked.id() == store.id() && !follows || asked.id() == gone.stores.getLast().id()) {
                 throw new IOException("no answer");
             }
             return true;
         };
-        StoreSet both = StoreSet.of(List.of(store, other.stores.getLast()), host);
-        answerers = new HistoryAnswers(both, outage, (_, _) -> present, clock).answerers();
+        StoreSet all = StoreSet.of(List.of(store, other.stores.getLast(), gone.stores.getLast()), host);
+        answerers = new HistoryAnswers(all, outage, (_, _) -> present, clock).answerers();
         ThrowingCallable read = () -> as(user(ALICE)).read(found.state(), steps(found), 0);
+        // Another store has been away for long.
+        find(user(ALICE), "a");
+        clock.pass(3600);
 
         follows = false;
         assertThatThrownBy(read)

@@ -124,7 +124,7 @@ class SkippedPastTest {
                 List<CatalogState> all = catalog.states();
                 assertThat(new RemovalIndex(catalog.lookup(all.getLast())).mayHaveLostBelow(quiet, all.getFirst()))
                         .isFalse();
-                PresentFiles present = PresentFiles.of(v.volume);
+                PresentFiles present = PresentFiles.of(v.volume, v.log::problem);
                 // It does not know what has changed, so the search skips nothing.
                 PresentFiles unaided = (inos, asker) -> new HashSet<>(present.existing(inos, asker));
                 for (int first = 0; first < all.size(); first += 5) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
@@ -77,6 +78,9 @@ final class UndeleteCommand extends RestoringCommand {
     private static final int CLOSE_STATES = 4;
 
     private static final long CLOSE_SECONDS = 600;
+
+    private static final Comparator<CatalogState> BY_TIME =
+            Comparator.comparingLong(CatalogState::unixSeconds).thenComparingInt(CatalogState::number);
 
     private static final int OWNER_READ_WRITE = 0600;
 
@@ -236,7 +240,7 @@ final class UndeleteCommand extends RestoringCommand {
         try {
             path.findDeleted(questions, files -> {
                 for (DeletedFile file : files) {
-                    if (file.state().seq() < restored.seq()) {
+                    if (BY_TIME.compare(file.state(), restored) < 0) {
                         times.accept(file.state().unixSeconds());
                         numbers.accept(file.state().number());
                     }

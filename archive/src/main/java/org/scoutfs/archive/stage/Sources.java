@@ -153,10 +153,10 @@ public final class Sources {
             }
             for (ArchiveStore heir : heirs) {
                 Inheritance past = new Inheritance(heir, former.id());
-                ArchiveRecord found = stores.isDown(heir)
-                        ? null
-                        : stores.call(heir, () -> past.readableList(Inheritance.group(ino))
-                                .get(Inheritance.key(record)));
+                Map<String, ArchiveRecord> list = stores.isDown(heir)
+                        ? Map.of()
+                        : stores.call(heir, () -> past.readableList(Inheritance.group(ino)));
+                ArchiveRecord found = list.get(Inheritance.key(record));
                 if (found != null) {
                     copies.add(new Copy(heir, found.location()));
                 }

@@ -206,7 +206,7 @@ class StoreLifeTest {
     }
 
     @Test
-    void afterALossTheFilesOfItsRulesGoElsewhereAndThoseThatOnlyItHadAreNamed() throws Exception {
+    void afterALossNewRulesSendItsFilesElsewhereAndThoseThatOnlyItHadAreNamed() throws Exception {
         f.run(() -> {
             f.add(A, B);
             v.setRules("[[rule]];stores = ['tape']");
@@ -219,6 +219,7 @@ class StoreLifeTest {
 
             f.switchOff(A);
             f.set(A, KnownStore.State.LOST);
+            v.setRules("[[rule]];stores = ['disk']");
 
             v.awaitCopies(online, A, B);
             assertThat(f.status(online).copies())

@@ -165,8 +165,10 @@ final class PackedLayout implements Layout {
      */
     @Override
     public CopyLocation identify(ObjectStorage.Info object, long ino, long version) throws IOException {
-        CopyLocation.Part part = new CopyLocation.Part(
-                object.name(), 0, TableCopy.withLength(storage, object).bytes());
+        if (!object.hasLength()) {
+            throw new ColdObjectException(object.name(), 0, 0);
+        }
+        CopyLocation.Part part = new CopyLocation.Part(object.name(), 0, object.bytes());
         return new CopyLocation(
                 StoredObject.name(open(new CopyLocation(new ObjectName(ino, version, ""), part)), ino, version), part);
     }

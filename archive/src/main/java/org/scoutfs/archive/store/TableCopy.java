@@ -85,13 +85,8 @@ record TableCopy(long bytes, String checksum, byte[] table) {
             return object;
         }
         TableCopy written = read(storage, object.name());
-        if (written == null || written.checksum.isEmpty()) {
-            throw new ColdObjectException(
-                    object.name(), 0, 0, "; the server hides its length, and no checksum is known to compare it by");
-        }
-        if (!written.checksum.equals(object.checksum())) {
-            throw new RewrittenObjectException(
-                    Storages.where(storage.location(), object.name()), object.checksum(), written.checksum);
+        if (written == null || written.checksum.isEmpty() || !written.checksum.equals(object.checksum())) {
+            throw new RewrittenObjectException(Storages.where(storage.location(), object.name()));
         }
         return new ObjectStorage.Info(object.name(), written.bytes, object.modifiedSeconds(), true, object.checksum());
     }

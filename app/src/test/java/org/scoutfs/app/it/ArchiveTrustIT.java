@@ -217,4 +217,21 @@ class ArchiveTrustIT {
     private static void await(Callable<Boolean> condition) {
         Awaitility.await().atMost(Duration.ofMinutes(3)).pollInSameThread().until(condition);
     }
+
+    @Test
+    void verifyEndsWithTheStoreThatItCouldNotOpen() throws Exception {
+        Path second = dir.resolve("second");
+        for (Path store : List.of(agent.store(), second)) {
+            String name = store.getFileName().toString();
+            Programs.scoutfs("archive", "store", "add", "-p", mount.toString(), name, store.toString());
+        }
+        Files.move(second, dir.resolve("away"));
+        List<String> words = ArchiveAgent.command(Map.of());
+        words.addAll(List.of("archive", "verify", "-p", mount.toString(), "--all"));
+
+        Programs.Result result = Programs.run(60, words);
+
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.output().lines().toList().getLast()).startsWith(second + ": not verified: ");
+    }
 }

@@ -29,7 +29,9 @@ public final class LackingCopies {
                         && !lacking.isEmpty()
                         && (file.copies().isEmpty() || !retiring.containsAll(lacking))) {
                     count++;
-                    String stores = lacking.stream().map(context.stores()::shown).collect(Collectors.joining(" and "));
+                    String stores = file.rule().lacksStore()
+                            ? "any store, since its rule is not known or names no store that is in use"
+                            : lacking.stream().map(context.stores()::shown).collect(Collectors.joining(" and "));
                     context.log().problem(context.volume().name(file.ino()) + " has no copy in " + stores);
                 }
             }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.rules.StoredRules;
 
 class LackingCopiesTest {
     @Test
@@ -27,6 +28,10 @@ class LackingCopiesTest {
                 assertThat(v.lines.toString())
                         .containsPattern("/all/a has no copy in .*tape and .*disk\n")
                         .containsPattern("/near/b has no copy in \\S*disk\n");
+
+                StoredRules.write(v.volume, "by hand");
+                assertThat(LackingCopies.report(v.context(), files)).isEqualTo(3);
+                assertThat(v.lines.toString()).contains("/tmp/c has no copy in any store, since its rule");
                 return true;
             };
             v.cluster.together(List.of(test), 3600);

@@ -167,6 +167,9 @@ sealed class SimulatedStore permits TapeStore {
     /** Whether a prune may have given states up, and not removed them. Their loss would be no damage. */
     boolean hasUnfinishedPrune;
 
+    /** The names of the states that a prune has deleted. */
+    final Set<String> prunedStates = new HashSet<>();
+
     /** @param directory null for a store in memory */
     SimulatedStore(World world, int id, long fsid, @Nullable Path directory) throws IOException {
         this.world = world;

@@ -286,6 +286,9 @@ final class StoreClient implements ObjectStorage {
             requireWritable(name);
             objects.delete(List.of(name));
             store.changed(name);
+            if (process.role == ProcessLife.Role.PRUNE && name.startsWith("catalog/states/")) {
+                store.prunedStates.add(name);
+            }
             if (store.versioned && SimulatedStore.isContents(name)) {
                 world().count(Event.DELETED_IN_VERSIONED_STORE);
             }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -100,14 +101,15 @@ final class TapeRebuild {
 
     /** A state that prune had removed has come back, and repack may have erased its copies. */
     private static void excuse(TapeStore store, CatalogState state) throws FsException, IOException {
+        String id = HexFormat.of().toHexDigits(state.id());
+        boolean pruned = store.prunedStates.stream().anyMatch(name -> name.contains(id));
         for (SeenTree.Inode inode :
                 SeenTree.of(store.catalog().lookup(state)).paths.values()) {
             for (ArchiveRecord record : Arrays.asList(
                     ArchiveRecord.of(inode.ino(), inode.stored(), store.direct()),
                     ArchiveRecord.interim(inode.ino(), inode.stored(), store.direct()))) {
                 if (record != null && store.read(record) == null) {
-                    store.world.require(
-                            store.world.has(Feature.PRUNE) || store.wasDamaged(record), "%s is gone", record);
+                    store.world.require(pruned || store.wasDamaged(record), "%s is gone", record);
                     store.countAsDamaged(record);
                 }
             }

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
         description = {
             "Write the waiting files to tape now.%n",
             "The agent begins a batch without waiting for --batch or --wait, and this command ends when"
-                    + " the batch is on tape. Files that have not settled yet are not included.%n"
+                    + " the batch is on tape. Files that have not settled yet are not included."
+                    + " If no file waits, it writes the latest state of the catalog.%n"
         },
         footer = {"", "Example:", "  scoutfs tape write --store /srv/warm"})
 final class WriteCommand extends JobCommand {

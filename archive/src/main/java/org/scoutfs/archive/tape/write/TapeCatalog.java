@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,10 @@ public final class TapeCatalog implements StateListener {
 
     private volatile boolean known;
     private volatile boolean urgent;
+
+    /** The number of commands that wait until the latest state is on tape. */
+    final AtomicInteger awaited = new AtomicInteger();
+
     private volatile @Nullable IOException unreadable;
     private long checkedNanos;
     private long writtenNanos;
@@ -157,7 +162,7 @@ public final class TapeCatalog implements StateListener {
             recordsOfLast = recorded;
             return copy == null;
         }
-        return urgent || recorded > recordsOfLast && !writing || clock.nanoTime() - writtenNanos >= waitNanos;
+        return isUrgent() || recorded > recordsOfLast && !writing || clock.nanoTime() - writtenNanos >= waitNanos;
     }
 
     private boolean isCopied(CatalogState state, CatalogOnTape.Copy copy) {
@@ -214,7 +219,7 @@ public final class TapeCatalog implements StateListener {
     }
 
     boolean isUrgent() {
-        return urgent;
+        return urgent || awaited.get() > 0;
     }
 
     /**

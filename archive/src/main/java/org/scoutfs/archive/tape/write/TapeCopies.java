@@ -221,7 +221,7 @@ public final class TapeCopies implements StoreWriter {
 
     /**
      * Implements {@code scoutfs tape write}: starts a batch, and waits until all files that are now queued have their
-     * results.
+     * results. If no file is queued, it writes the latest state of the catalog.
      */
     public void writeNow(Consumer<String> print, Consumer<String> progress, BooleanSupplier stop)
             throws IOException, InterruptedException {
@@ -242,6 +242,30 @@ public final class TapeCopies implements StoreWriter {
                 count == 0
                         ? "no file waits for tape; a file joins the queue when it has settled"
                         : "wrote the batch of " + Counted.of(count, "file"));
+        if (count == 0) {
+            awaitCatalog(stop);
+            print.accept("the latest state of the catalog is on tape");
+        }
+    }
+
+    private void awaitCatalog(BooleanSupplier stop) throws IOException, InterruptedException {
+        catalog.awaited.incrementAndGet();
+        try {
+            for (IOException before = failure; !catalog.isCurrent(); host.clock().sleep(10 * POLL_NANOS)) {
+                IOException unreadable = catalog.unreadable();
+                if (stop.getAsBoolean()) {
+                    throw new InterruptedIOException("stopped");
+                }
+                if (unreadable != null) {
+                    throw new IOException("the catalog is not written: " + Reason.of(unreadable), unreadable);
+                }
+                if (!Objects.equals(failure, before)) {
+                    requireProgress();
+                }
+            }
+        } finally {
+            catalog.awaited.decrementAndGet();
+        }
     }
 
     /**

@@ -94,6 +94,9 @@ final class OfferKeeper {
 
     private String blame = "";
 
+    /** The obstacle that this agent has found when it took over. Its author may be dead, so it is examined once. */
+    private String inherited = "";
+
     /**
      * The seq at which the index of changes ended at the last check. {@code stableNanos} is when that seq was first
      * seen. Both serve to detect a stuck index.
@@ -179,6 +182,7 @@ final class OfferKeeper {
         if (present == null) {
             return new SpaceOffer(timeoutSeconds, context.nowSeconds(), 0, false, "");
         }
+        inherited = present.obstacle();
         // A new agent or a new timeout gives writers the whole time again. A change of roles is no progress: while a
         // store hangs, the role passes from host to host, and each would add to their wait.
         return clock.nanoTime() - startNanos < NEW_NANOS || present.timeoutSeconds() != timeoutSeconds
@@ -205,6 +209,10 @@ final class OfferKeeper {
                         && present.obstacle().equals(blame)
                         && failureOf(blamedStore).isEmpty();
         String obstacle = over ? "" : present.obstacle();
+        if (leader && now - progressNanos >= 2 * stepNanos && !inherited.isEmpty()) {
+            obstacle = obstacle.equals(inherited) ? "" : obstacle;
+            inherited = "";
+        }
         if (now - progressNanos >= stepNanos && (worked || awaitsRecovery())) {
             worked = false;
             rises = 1;

@@ -34,6 +34,13 @@ public final class InitCommand extends CommandWithHelp implements Callable<Integ
         StoreOptions stores = target.stores();
         layout.check(stores.isEmpty() ? 1 : stores.names().size());
         List<String> names = stores.names();
+        for (String place : names) {
+            PlaceChecker.requireNotInMemory(place);
+        }
+        String contents = layout.contents();
+        if (contents != null) {
+            PlaceChecker.requireNotInMemory(contents);
+        }
         try (Host host = Host.system();
                 Volume volume = new MountedVolume(target.mountPath())) {
             stores.forMount(target.mountPath());

@@ -8,6 +8,7 @@ import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.error.Errno;
@@ -40,8 +41,14 @@ final class KeyFiles {
         }
     }
 
-    /** Throws if a key file would be lost with the hosts' keys, the volume or the store. */
+    /** Throws if a key file would be lost with the hosts' keys, the volume or the store, or at the next boot. */
     static void requireApart(Path copy, Path mount, KnownStore store) throws FsException, IOException {
+        if (FailureDomain.of(copy).equals(FailureDomain.MEMORY)) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    NameText.of(copy) + " is on a file system in memory, so it is gone after the next boot",
+                    new Advice("name the copy on the medium on which you keep it; see encryption.md"));
+        }
         requireOtherFileSystem(copy, Keyring.ofHost().path(), "the keys of this host");
         requireOtherFileSystem(copy, mount, "the volume");
         if (!Storages.isRemote(store.place())) {

@@ -9,6 +9,7 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.cli.command.Advice;
@@ -30,6 +31,7 @@ record PlaceChecker(ArchiveSettings settings, StorageOptions buckets, Host host)
     /** Throws if a new store must not be made in a place, which is given in its full form. */
     void requireSuitable(String place) throws FsException, IOException {
         requireNotNested(place);
+        requireNotInMemory(place);
         Path parent = Storages.isRemote(place) ? null : NameText.path(place).getParent();
         if (parent != null && !Files.exists(parent) && onOneFileSystem(withoutLinks(place), "/")) {
             throw new FsException(
@@ -38,6 +40,16 @@ record PlaceChecker(ArchiveSettings settings, StorageOptions buckets, Host host)
                             + ", so the store would be made on the root file system",
                     new Advice(
                             "check the spelling, and that its file system is mounted; or make that directory first"));
+        }
+    }
+
+    /** Throws if a place is a directory that the next boot empties. */
+    static void requireNotInMemory(String place) throws FsException {
+        if (!Storages.isRemote(place) && FailureDomain.of(NameText.path(place)).equals(FailureDomain.MEMORY)) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    place + " is on a file system in memory, so a store there would be gone after the next boot",
+                    new Advice("name a directory on a disk or a file server, or a bucket"));
         }
     }
 
@@ -96,16 +108,8 @@ record PlaceChecker(ArchiveSettings settings, StorageOptions buckets, Host host)
 
     /** Resolves the symbolic links in the part of a directory's path that exists. */
     private static String withoutLinks(String place) {
-        if (!Storages.isRemote(place)) {
-            Path whole = NameText.path(place).toAbsolutePath().normalize();
-            for (Path part = whole; part != null; part = part.getParent()) {
-                try {
-                    return NameText.of(part.toRealPath().resolve(part.relativize(whole)));
-                } catch (IOException e) {
-                    // This directory does not exist yet, so its parent is tried.
-                }
-            }
-        }
-        return Storages.withoutOptions(place);
+        return Storages.isRemote(place)
+                ? Storages.withoutOptions(place)
+                : NameText.of(FailureDomain.withoutLinks(NameText.path(place)));
     }
 }

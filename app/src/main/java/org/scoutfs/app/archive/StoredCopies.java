@@ -2,11 +2,17 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.release.LastingCopies;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -17,23 +23,34 @@ public final class StoredCopies {
     private StoredCopies() {}
 
     /**
-     * Makes one of the copies durable.
+     * Makes the copies of a file durable, and checks that they are enough {@link LastingCopies}.
      *
      * @param path any path on the volume
-     * @return null if that has worked; else what each store has said
+     * @return null if that has worked; else why not, with what each store has said
      */
-    public static @Nullable String whyNone(String path, ArchiveSettings settings, List<ArchiveRecord> copies)
-            throws FsException {
+    public static @Nullable String whyTooFew(String path, ArchiveSettings settings, FileStatus file) throws FsException {
         List<String> reasons = new ArrayList<>();
         try (Host host = Host.system();
                 StoreSet stores = VolumeStores.open(path, host, settings, VolumeStores.OPEN_NANOS)) {
-            for (ArchiveRecord copy : copies) {
+            Set<Long> confirmed = new TreeSet<>();
+            for (ArchiveRecord copy : file.copies()) {
                 try {
                     confirm(stores, copy);
-                    return null;
+                    confirmed.add(copy.store());
                 } catch (IOException e) {
                     reasons.add(stores.shown(copy.store()) + ": " + Reason.of(e));
                 }
+            }
+            Set<Long> active = settings.ids(KnownStore.State.ACTIVE::equals);
+            if (!Collections.disjoint(confirmed, active)) {
+                confirmed.retainAll(active);
+            }
+            LastingCopies.Shortage shortage = new LastingCopies(stores, confirmed).shortage(file.withWanted(confirmed));
+            if (shortage == null) {
+                return null;
+            }
+            if (!confirmed.isEmpty()) {
+                reasons.add(shortage.text());
             }
         } catch (IOException e) {
             reasons.add(Reason.of(e));

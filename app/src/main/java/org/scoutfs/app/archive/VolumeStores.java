@@ -6,7 +6,9 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.release.LastingCopies;
 import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.Storages;
@@ -92,21 +94,33 @@ final class VolumeStores implements AutoCloseable {
                 .toSet(settings);
     }
 
-    /** Changes the settings in the volume, and then writes them to the stores. */
+    /** Changes the settings in the volume, writes them to the stores, and says if no file can be released now. */
     ArchiveSettings change(ArchiveSettings.Change change) throws FsException, IOException {
         ArchiveSettings changed = ArchiveSettings.change(volume, host.clock(), change);
-        publish(changed);
+        try (StoreSet stores = open(path, host, changed, PUBLISH_NANOS)) {
+            publish(stores);
+            LastingCopies.Shortage shortage = new LastingCopies(stores, stores.wanted(volume)).shortage(Rule.DEFAULT);
+            if (shortage != null
+                    && stores.missing().isEmpty()
+                    && changed.minCopies() != ArchiveSettings.MinCopies.EARLIER) {
+                log.plain("files stay online unless a rule names their stores: " + shortage.text());
+            }
+        }
         return changed;
     }
 
     /** Writes the settings of the volume to its stores. That may take minutes if a store hangs. */
     private void publish(ArchiveSettings changed) throws FsException, IOException {
         try (StoreSet stores = open(path, host, changed, PUBLISH_NANOS)) {
-            stores.writeSettings(volume, log);
-            stores.missing()
-                    .forEach(store -> log.problem("the volume has the change, and an agent will write it to the store "
-                            + stores.shown(store.id()) + " later: " + Reason.of(store.why())));
+            publish(stores);
         }
+    }
+
+    private void publish(StoreSet stores) throws FsException {
+        stores.writeSettings(volume, log);
+        stores.missing()
+                .forEach(store -> log.problem("the volume has the change, and an agent will write it to the store "
+                        + stores.shown(store.id()) + " later: " + Reason.of(store.why())));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.cli.system.FreePorts;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.error.Errno;
@@ -35,8 +36,8 @@ record DemoFiles(Path directory) {
 
     static final String AGENT_LOG = "agent.log";
 
-    private static final String OWN =
-            "{" + AGENT_LOG + ",meta.img,data.img,mnt,mnt.log,m[0-9],m[0-9].log,m1[0-4],m1[0-4].log}";
+    private static final String OWN = "{" + AGENT_LOG + "," + FailureDomain.DEMO_MARK
+            + ",meta.img,data.img,mnt,mnt.log,m[0-9],m[0-9].log,m1[0-4],m1[0-4].log}";
 
     Path meta() {
         return directory.resolve("meta.img");
@@ -83,6 +84,10 @@ record DemoFiles(Path directory) {
         }
         for (String mountPoint : mountPoints) {
             Files.createDirectories(directory.resolve(mountPoint));
+        }
+        if (FailureDomain.of(meta()).equals(FailureDomain.MEMORY)) {
+            // The volume is gone after the next boot, so its store may be too.
+            Files.write(directory.resolve(FailureDomain.DEMO_MARK), new byte[0]);
         }
         List<Integer> ports = FreePorts.find(mountPoints.size());
         NewVolume.create(

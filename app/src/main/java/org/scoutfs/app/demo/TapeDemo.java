@@ -72,13 +72,14 @@ final class TapeDemo extends Demo {
         run("archive", "settings", "-p", volume, "--min-copies", "1");
         run("tape", "label", "-p", volume, "--blank", "4");
 
-        step("Three files of 8 MiB are archived and released.");
+        step("Three files of 8 MiB are archived, read back and released.");
         List<String> paths = NAMES.stream().map(name -> volume + "/" + name).toList();
         for (String name : NAMES) {
             mount.write(name, contents(name));
         }
         run("archive", "run", "-p", volume, "--once");
         run(Stream.concat(Stream.of("tape", "where"), paths.stream()).toArray(String[]::new));
+        run("tape", "verify", "-p", volume, "--all");
         run(Stream.concat(Stream.of("archive", "release", "-p", volume, "--store", "tape"), paths.stream())
                 .toArray(String[]::new));
         recall("recall", NAMES.subList(0, 1));

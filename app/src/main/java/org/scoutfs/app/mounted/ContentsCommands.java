@@ -127,7 +127,7 @@ public final class ContentsCommands {
             footer = {
                 "",
                 "The command refuses a file that has another version than --data-version. On a volume with stores, it"
-                        + " also refuses a file whose present contents none of them has. On other volumes it cannot"
+                        + " also refuses a file with fewer lasting copies than min-copies. On other volumes it cannot"
                         + " know of copies: contents that you have not copied are lost.",
                 "",
                 "Example:",

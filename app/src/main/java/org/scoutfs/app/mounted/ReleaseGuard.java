@@ -26,8 +26,8 @@ import org.scoutfs.vfs.ArchiveQueries.HiddenNames;
 import org.scoutfs.vfs.ArchiveQueries.XattrPosition;
 
 /**
- * Keeps {@code scoutfs release} from destroying contents that no store of the volume has. It needs only calls that the
- * kernel module has too, and that the file's owner may make.
+ * Keeps {@code scoutfs release} from destroying contents of which the stores have too few copies. It needs only calls
+ * that the kernel module has too, and that the file's owner may make. So it knows no rules.
  */
 final class ReleaseGuard {
     private static final int LIST_BYTES = 64 << 10;
@@ -35,10 +35,10 @@ final class ReleaseGuard {
     private ReleaseGuard() {}
 
     /**
-     * Returns if the volume has no stores, the file has no contents, or a store has a copy that counts.
+     * Returns if the volume has no stores, the file has no contents, or it has enough lasting copies.
      *
      * @param version the data version that the release names; the ioctl refuses it if the file changes after this check
-     * @throws FsException EPERM if no store has the contents, EACCES if the stores are unknown, ESTALE for another
+     * @throws FsException EPERM if it has too few, EACCES if the stores are unknown, ESTALE for another
      *     version
      */
     static void requireCopy(String path, IoctlFile file, long version) throws FsException {
@@ -65,18 +65,18 @@ final class ReleaseGuard {
             return;
         }
         if (status.copies().isEmpty()) {
-            throw refusal(path, "has its present contents");
+            throw refusal(path, "no store of the volume has its present contents");
         }
-        String why = StoredCopies.whyNone(path, settings, status.copies());
+        String why = StoredCopies.whyTooFew(path, settings, status);
         if (why != null) {
-            throw refusal(path, "confirms its copy (" + why + ")");
+            throw refusal(path, "the stores confirm too few copies (" + why + ")");
         }
     }
 
     private static FsException refusal(String path, String what) {
         return new FsException(
                 Errno.EPERM,
-                "'" + path + "' is not released, because no store of the volume " + what
+                "'" + path + "' is not released, because " + what
                         + "; 'scoutfs archive release' releases it once it is archived");
     }
 

@@ -59,7 +59,6 @@ class ReleaseGuardIT {
             Files.delete(foreign);
 
             archive("store", "add", "cold", dir.resolve("cold").toString(), "-p", place);
-            ArchiveAgent.acceptOneCopy(place);
             Path archived = Files.writeString(folder.resolve("archived"), "first");
             Path changed = Files.writeString(folder.resolve("changed"), "first");
             Path orphaned = Files.writeString(folder.resolve("orphaned"), "first");
@@ -69,6 +68,8 @@ class ReleaseGuardIT {
             archive("run", "--once", "-p", place);
             Files.writeString(changed, "later");
             assertThat(release(changed).err()).contains(REFUSAL);
+            assertThat(release(archived).err()).contains("needs 2 lasting copies", "--min-copies 1");
+            ArchiveAgent.acceptOneCopy(place);
             assertThat(releaseWithoutRights(archived).exitCode()).isZero();
             assertThat(stat("offline_blocks", archived)).isEqualTo("1");
 
@@ -82,7 +83,7 @@ class ReleaseGuardIT {
             Path lost = Files.writeString(folder.resolve("lost"), "only here");
             archive("run", "--once", "-p", place);
             Files.move(dir.resolve("cold"), dir.resolve("away"));
-            assertThat(release(lost).err()).contains("confirms its copy");
+            assertThat(release(lost).err()).contains("confirm too few copies");
             Programs.succeed(
                     60,
                     List.of(
@@ -90,7 +91,7 @@ class ReleaseGuardIT {
                             "-a",
                             dir.resolve("earlier").toString(),
                             dir.resolve("cold").toString()));
-            assertThat(release(lost).err()).contains("confirms its copy");
+            assertThat(release(lost).err()).contains("confirm too few copies");
             assertThat(lost).hasContent("only here");
 
             Files.setPosixFilePermissions(volume.mountPoint(), PosixFilePermissions.fromString("--x--x--x"));

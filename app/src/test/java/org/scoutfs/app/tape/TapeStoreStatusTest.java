@@ -205,11 +205,11 @@ public class TapeStoreStatusTest {
     void theStatusShowsWhatIsStillNeeded() throws Exception {
         Label label = TapeStores.data(store).cartridges().get("A2").label();
         TapeStores.deadCopies(store)
-                .putSum(new CartridgeRecord(label, label.location(), 9000, 0, Set.of(), 0, 0, "", Map.of()), 500);
+                .putSum(new CartridgeRecord(label, label.location(), 9000, 0, Set.of(), 0, 0, "", Map.of(), 0), 500);
         TapeStores.data(store)
                 .cartridges()
                 .put(new CartridgeRecord(
-                        label, label.location(), 9070, 0, Set.of(CartridgeRecord.State.FULL), 0, 0, "", Map.of()));
+                        label, label.location(), 9070, 0, Set.of(CartridgeRecord.State.FULL), 0, 0, "", Map.of(), 0));
 
         assertThat(InProcess.run("tape", "status", "--json", "-s", place.toString())
                         .out())

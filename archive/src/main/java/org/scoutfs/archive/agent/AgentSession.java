@@ -277,7 +277,7 @@ final class AgentSession implements AutoCloseable {
                     context,
                     marks,
                     tasks,
-                    () -> releases.isBusy(),
+                    () -> releases.isBusy() || devices.isReadingBack(),
                     releaser::shortage,
                     mayRelease,
                     this::isReleasingAgent,

@@ -118,6 +118,11 @@ public interface Devices extends AutoCloseable {
      */
     default void saveCatalogs(BooleanSupplier late) throws InterruptedException {}
 
+    /** Whether copies are being read back, so that their files can be released. */
+    default boolean isReadingBack() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }

@@ -1,7 +1,6 @@
 package org.scoutfs.archive.release;
 
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
@@ -62,13 +61,11 @@ public final class CopiesUpgrade {
     }
 
     private static boolean hasEnoughStores(ArchiveContext context, @Nullable RuleBook book) throws FsException {
-        Set<Long> all = context.stores().wanted(context.volume());
-        LastingCopies copies = new LastingCopies(context.stores(), all);
-        long needed = Setting.MIN_COPIES.defaultValue();
-        return copies.count(all) >= needed
-                && (book == null ? Stream.<Rule>of() : book.rules().all().stream())
-                        .map(Rule::stores)
-                        .allMatch(named -> named == null || copies.count(named) >= Math.min(needed, named.size()));
+        LastingCopies copies =
+                new LastingCopies(context.stores(), context.stores().wanted(context.volume()));
+        return Stream.concat(Stream.of(Rule.DEFAULT), book == null ? Stream.empty() : book.rules().all().stream())
+                .filter(rule -> rule.archives() && rule.releases() && !rule.lacksStore())
+                .allMatch(copies::sufficeByDefault);
     }
 
     private static boolean hasReleased(Volume volume, FileStatuses statuses) throws FsException {

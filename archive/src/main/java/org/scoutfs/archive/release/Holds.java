@@ -125,12 +125,16 @@ final class Holds {
     }
 
     private Result tooFew(LastingCopies.Shortage shortage) {
+        Outcome outcome = shortage.unread().isEmpty() ? Outcome.TOO_FEW_COPIES : Outcome.NOT_READ_BACK;
+        if (shortage.orderReadBack()) {
+            return new Result(outcome, 0, IN_USE_SECONDS);
+        }
         if (reportedShortages.add(shortage.text())) {
             context.log().problem("files are not released: " + shortage.text());
         }
         lastShortage = new LastShortage(
                 shortage.text(), context.clock().nanoTime(), stores.settings().changedSeconds());
-        return new Result(shortage.unread() ? Outcome.NOT_READ_BACK : Outcome.TOO_FEW_COPIES, 0, IN_USE_SECONDS);
+        return new Result(outcome, 0, IN_USE_SECONDS);
     }
 
     /** Returns why a file was lately held for lack of copies; empty if none was. Thread-safe. */

@@ -3,11 +3,14 @@ package org.scoutfs.archive.release;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.RecallMark;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -35,9 +38,15 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
      * Why files are not released.
      *
      * @param text the reason and its remedy. Users read it, so it names neither paths nor stores
-     * @param unread whether the copies only have to be read back
+     * @param unread the media, by store, of which reading back any one store's is enough; empty if that does not help
      */
-    public record Shortage(String text, boolean unread) {}
+    public record Shortage(String text, Map<ArchiveStore, List<String>> unread) {
+        /** Returns whether this process now reads back what is needed. */
+        boolean orderReadBack() {
+            return unread.entrySet().stream()
+                    .anyMatch(media -> media.getKey().layout().orderReadBack(media.getValue()));
+        }
+    }
 
     /** Returns why no file of a rule can ever be released with the present stores; null if they are enough. */
     public @Nullable Shortage shortage(Rule rule) {
@@ -85,13 +94,22 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
     }
 
     private long needed(Rule rule) {
+        return needed(rule, stores.settings().value(Setting.MIN_COPIES));
+    }
+
+    /** Whether the stores of a rule would be enough for the default of {@link Setting#MIN_COPIES}. */
+    boolean sufficeByDefault(Rule rule) {
+        return count(wanted(rule)) >= needed(rule, Setting.MIN_COPIES.defaultValue());
+    }
+
+    /** A rule that has only one of its stores left is no decision for one copy. */
+    private static long needed(Rule rule, long setting) {
         Set<Long> named = rule.stores();
-        long setting = stores.settings().value(Setting.MIN_COPIES);
-        return named == null ? setting : Math.min(setting, named.size());
+        return named == null ? setting : Math.min(setting, rule.namesOneStore() ? 1 : Math.max(2, named.size()));
     }
 
     /** Returns how many lasting copies the stores with these ids give. */
-    public int count(Collection<Long> ids) {
+    private int count(Collection<Long> ids) {
         return (int) ids.stream()
                 .map(stores::domain)
                 .filter(domain -> !domain.equals(FailureDomain.MEMORY))
@@ -105,7 +123,7 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
                         + (count == 0
                                 ? ""
                                 : ", or accept fewer with 'scoutfs archive settings --min-copies " + count + "'"),
-                false);
+                Map.of());
     }
 
     private boolean isOnBadMedium(ArchiveRecord copy) {
@@ -123,6 +141,43 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
     }
 
     private @Nullable Shortage unread(FileStatus file, List<ArchiveRecord> copies) {
-        return null;
+        // A copy from which the file was staged has been read. The online parts of a released file were all staged.
+        if (copies.isEmpty()
+                || file.state().offline() > 0
+                || copies.stream().anyMatch(copy -> !isOnTape(copy) || RecallMark.names(file.facts(), copy))) {
+            return null;
+        }
+        Map<ArchiveStore, List<String>> unread = new LinkedHashMap<>();
+        for (ArchiveRecord copy : copies) {
+            ArchiveStore store = Objects.requireNonNull(stores.store(copy.store()));
+            try {
+                List<String> media = stores.call(store, () -> {
+                    store.requireTrusted(copy.location());
+                    return store.layout().notReadBack(copy.location());
+                });
+                if (media.isEmpty()) {
+                    return null;
+                }
+                unread.put(store, media);
+            } catch (IOException e) {
+                if (e instanceof ObjectException && file.wanted().contains(copy.store())) {
+                    // The check of the copies refuses this one, and reports it.
+                    return null;
+                }
+            }
+        }
+        String barcodes = unread.values().stream()
+                .findFirst()
+                .map(media -> String.join(" ", media))
+                .orElse("--all");
+        return new Shortage(
+                "all copies are on tape, and none was read back yet; a running agent reads them back before it"
+                        + " releases files, and 'scoutfs tape verify " + barcodes + "' does it now",
+                unread);
+    }
+
+    private boolean isOnTape(ArchiveRecord copy) {
+        ArchiveStore store = stores.store(copy.store());
+        return store != null && store.layout().needsDrives();
     }
 }

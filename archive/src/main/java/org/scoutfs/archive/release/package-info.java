@@ -3,7 +3,8 @@
  *
  * <p>{@code OnlineFiles}, {@code ReleaseRequests} and {@code NamedReleases} find the candidates; on a volume of format
  * version 1, {@code ReleaseWalk} and {@code AgedFiles} do. Every release goes through {@code Releaser}, and every file
- * must first pass {@code CopyCheck}. The same holds for the {@code ReadParts} of files that programs are still reading.
+ * must have enough {@code LastingCopies} and pass {@code CopyCheck}. The same holds for the {@code ReadParts} of files
+ * that programs are still reading.
  */
 @NullMarked
 package org.scoutfs.archive.release;

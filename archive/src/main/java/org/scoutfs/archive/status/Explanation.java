@@ -6,6 +6,7 @@ import java.util.List;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.release.LastingCopies;
 import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuledFile;
@@ -132,6 +133,12 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         }
         if (obstacles.lacksKeyCopy() && plan.step() == Step.RELEASE) {
             return plan.blocked("waits until root has run 'scoutfs archive store confirm-key'");
+        }
+        LastingCopies.Shortage shortage = obstacles.shortage();
+        if (shortage != null && plan.step() == Step.RELEASE) {
+            return shortage.unread().isEmpty()
+                    ? plan.blocked("waits for more copies: " + shortage.text())
+                    : plan.with(plan.whenSeconds(), plan.text() + "; " + shortage.text());
         }
         boolean down = staging
                 ? !sound.isEmpty() && obstacles.down().containsAll(sound)

@@ -7,10 +7,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.release.LastingCopies;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.MediumState;
@@ -27,9 +29,15 @@ import org.scoutfs.error.FsException;
  * @param roomBytes the space on the data device that a stage request for the file may use
  * @param media the state of the medium that holds the copy, by store id; trusted media are left out
  * @param lacksKeyCopy whether the key of one of the file's stores has no second copy
+ * @param shortage why the file has too few lasting copies for a release; null if it has enough
  */
 public record Obstacles(
-        Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media, boolean lacksKeyCopy) {
+        Set<Long> down,
+        Set<Long> damaged,
+        long roomBytes,
+        Map<Long, MediumState> media,
+        boolean lacksKeyCopy,
+        LastingCopies.@Nullable Shortage shortage) {
     private record OfStore(boolean damaged, MediumState medium) {}
 
     public Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes) {
@@ -37,7 +45,7 @@ public record Obstacles(
     }
 
     public Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media) {
-        this(down, damaged, roomBytes, media, false);
+        this(down, damaged, roomBytes, media, false, null);
     }
 
     /**
@@ -70,12 +78,16 @@ public record Obstacles(
         media.values().removeIf(MediumState.TRUSTED::equals);
         Volume.Space space = context.volume().space();
         long leftFree = context.pressure().leftFreeByRequest(space, file.state().offline() * VolumeFile.BLOCK);
+        LastingCopies.Shortage shortage = down.isEmpty() && file.isInAllStores()
+                ? new LastingCopies(stores, stores.wanted(context.volume())).shortage(file)
+                : null;
         return new Obstacles(
                 down,
                 damaged,
                 space.freeBytes() - leftFree,
                 media,
-                file.wanted().stream().anyMatch(id -> stores.settings().key(id).lacksCopy()));
+                file.wanted().stream().anyMatch(id -> stores.settings().key(id).lacksCopy()),
+                shortage);
     }
 
     private static OfStore ask(ArchiveStore store, FileStatus file) throws IOException {

@@ -54,6 +54,16 @@ public interface Layout {
      */
     default void requireTrusted(CopyLocation location) throws IOException {}
 
+    /** Returns the names of the media that hold parts of a copy which nobody has read since they were written. */
+    default List<String> notReadBack(CopyLocation location) throws IOException {
+        return List.of();
+    }
+
+    /** Asks that media are read back. Returns whether this process will do that. */
+    default boolean orderReadBack(List<String> media) {
+        return false;
+    }
+
     /** Whether the contents are on media that only the agent with the drives can read and write. */
     default boolean needsDrives() {
         return false;

@@ -49,6 +49,9 @@ public final class StoresFixture implements AutoCloseable {
     /** Whether the stores say that they are buckets. */
     public volatile boolean remote;
 
+    /** Whether each store says that it is a bucket of its own, so that its copies count. */
+    public volatile boolean apart;
+
     private final Path directory;
     private long processes = 10;
     private final Map<Long, Integer> opensLeft = new ConcurrentHashMap<>();
@@ -118,6 +121,9 @@ public final class StoresFixture implements AutoCloseable {
             }
             if (remote && method.getName().equals("isRemote")) {
                 return true;
+            }
+            if (apart && method.getName().matches("directory|location")) {
+                return method.getName().equals("location") ? "s3://bucket" + id : null;
             }
             if (arguments != null && arguments[0] instanceof String name) {
                 requests.add(id + " " + method.getName() + " " + name);

@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.volume.Volume;
@@ -177,9 +178,17 @@ final class VolumeLife implements AutoCloseable {
         }
     }
 
+    /** Seeds whose files keep two copies throughout run with the default. The others accept one copy. */
     void setMinCopies() throws Exception {
         Machine first = machines.getFirst();
-        cluster.run(() -> TestContexts.acceptOneCopy(first.volume(), first.node.clock));
+        world.minCopies = world.stores.size() > 1
+                        && world.tape == null
+                        && Stream.of(Feature.DAMAGE, Feature.LOST_STORE, Feature.RETIRED_STORE, Feature.DIRECTORY)
+                                .noneMatch(world::has)
+                ? Setting.MIN_COPIES.defaultValue()
+                : 1;
+        cluster.run(() -> ArchiveSettings.change(
+                first.volume(), first.node.clock, settings -> settings.with(Setting.MIN_COPIES, world.minCopies)));
     }
 
     ArchiveSettings settings() throws Exception {

@@ -320,6 +320,7 @@ final class WatchedVolume {
         // A version that was staged has been released before, and needs only one sound copy that still counts.
         boolean recalled = Objects.equals(world.staged.get(ino), version)
                 && world.stores.stream().anyMatch(store -> !unsound.containsKey(store) && !world.lost.contains(store));
+        int copies = world.stores.size() - unsound.size();
         // No release waits for a store that is on its way out, or that was added after the check.
         unsound.keySet()
                 .removeIf(store -> store.heir != null
@@ -337,6 +338,15 @@ final class WatchedVolume {
         if (recalled && !unsound.isEmpty()) {
             world.count(Event.RELEASE_BY_ONE_COPY);
         }
+        world.require(
+                world.minCopies == 1
+                        || copies >= world.minCopies
+                        || verdicts.isEmpty() && world.has(Feature.WISHES)
+                        || verdicts.stream().anyMatch(rule -> rule.stores().size() == 1),
+                "inode %d was released with %d copies; %s",
+                ino,
+                copies,
+                unsound);
         world.require(!pinned, "inode %d was released although it is pinned", ino);
         world.require(
                 verdicts.isEmpty()

@@ -73,6 +73,8 @@ final class World {
     /** Whether stores were lost together with a volume. */
     boolean hasGoneStores;
 
+    long minCopies = 1;
+
     /** The budget of each process for transfers. It is small enough to run out, and sets the size of batches. */
     long memoryBytes = 32L << 20;
 

@@ -49,6 +49,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecords;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -432,8 +433,26 @@ public final class TapeFixture {
                 ArchiveRecord.of(facts(ino), stores().get(store)).location());
     }
 
-    /** With all checks of the agent. */
+    /** With all checks of the agent. The cartridges count as read back, although no drive has moved. */
     public Releaser.Outcome tryRelease(long ino) throws FsException, IOException {
+        assumeReadBack();
+        return tryReleaseAsItIs(ino);
+    }
+
+    public void assumeReadBack() throws IOException {
+        for (ArchiveStore store : stores()) {
+            if (TapeStores.isTapeStore(store)) {
+                CartridgeRecords records = TapeStores.data(store).cartridges();
+                for (CartridgeRecord record : records.all()) {
+                    if (record.readFiles() < record.last().fileNumber()) {
+                        records.put(record.readUpTo(record.last().fileNumber()));
+                    }
+                }
+            }
+        }
+    }
+
+    public Releaser.Outcome tryReleaseAsItIs(long ino) throws FsException, IOException {
         return new Releaser(context(), _ -> false, false).release(ino, 0).outcome();
     }
 

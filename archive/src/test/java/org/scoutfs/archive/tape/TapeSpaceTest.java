@@ -1,6 +1,7 @@
 package org.scoutfs.archive.tape;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.tape.TapeFixture.MIB;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
@@ -12,12 +13,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
@@ -50,6 +55,27 @@ class TapeSpaceTest {
             f.pause(600);
 
             assertThat(f.facts(growing).stat().onlineBlocks()).isZero();
+        });
+    }
+
+    @Test
+    void aWriterFailsWithTheRemedyIfOneCopyIsNotEnough(@TempDir Path directory) throws Exception {
+        TapeFixture f = new TapeFixture(directory, Timing.LTO9, 1, Cluster.withFsid(1, 1, 7, DEVICE_BYTES));
+        f.policy = new ReleasePolicy(-1, 85, 75, 0);
+        f.run(() -> {
+            ArchiveSettings.change(f.volume, f.host.clock(), settings -> settings.with(Setting.MIN_COPIES, 2L));
+            f.addDirectoryStore("disk");
+            f.start(0);
+            f.create("first", 1);
+            f.pause(30);
+            OpenFile ballast = f.vfs.open(CALLER, f.create("ballast", 1), Modes.O_WRONLY);
+            f.vfs.fallocate(ballast, Vfs.FALLOC_KEEP_SIZE, 0, 88 * MIB);
+            f.vfs.release(ballast);
+
+            assertThatThrownBy(() -> f.create("more", 12 * MIB))
+                    .isInstanceOfSatisfying(FsException.class, e -> assertThat(e.errno())
+                            .isEqualTo(Errno.ENOSPC))
+                    .hasMessageContaining("--min-copies 1");
         });
     }
 

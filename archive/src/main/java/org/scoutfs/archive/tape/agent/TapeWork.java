@@ -27,6 +27,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Fetcher;
 import org.scoutfs.archive.tape.drives.Libraries;
+import org.scoutfs.archive.tape.drives.NewCopiesReader;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.tape.jobs.JobRunner;
 import org.scoutfs.archive.tape.jobs.JobSite;
@@ -83,7 +84,12 @@ public final class TapeWork implements Devices {
     private final AtomicLong idlePolls = new AtomicLong();
 
     private record Writer(
-            ArchiveStore store, BooleanSupplier held, TapeCopies copies, JobRunner jobs, LibraryWatch watch) {
+            ArchiveStore store,
+            BooleanSupplier held,
+            TapeCopies copies,
+            JobRunner jobs,
+            NewCopiesReader readBack,
+            LibraryWatch watch) {
         boolean isHeld() {
             return held.getAsBoolean();
         }
@@ -198,11 +204,13 @@ public final class TapeWork implements Devices {
         Map<String, TapeJob> kinds = new HashMap<>(JobKinds.ALL);
         kinds.put(JobKinds.WRITE, job -> own.writeNow(job::print, job::progress, job::isStopped));
         JobSite site = new JobSite(stores, libraries, host, staging, kinds, log::info);
+        BooleanSupplier ending = () -> threads.isEnding() || !held.getAsBoolean();
         writers.add(new Writer(
                 store,
                 held,
                 own,
-                new JobRunner(site, store, () -> threads.isEnding() || !held.getAsBoolean()),
+                new JobRunner(site, store, ending),
+                new NewCopiesReader(store, libraries, host.clock(), log, ending),
                 new LibraryWatch(store, host.clock())));
         return writers.getLast().copies;
     }
@@ -238,6 +246,10 @@ public final class TapeWork implements Devices {
             if (!once) {
                 threads.loop("archive-jobs", "cannot poll for tape jobs, will try again", () -> {
                     writer.jobs.poll();
+                    return pollMs;
+                });
+                threads.loop("archive-read-back", "cannot read back new copies on tape", () -> {
+                    writer.readBack.poll();
                     return pollMs;
                 });
                 threads.start("archive-jobs-end", () -> awaitJobs(writer));
@@ -348,7 +360,7 @@ public final class TapeWork implements Devices {
     }
 
     private boolean mayWrite(Writer writer) {
-        return writer.isHeld() || writer.copies.isWriting() || !writer.jobs.isIdle();
+        return writer.isHeld() || writer.copies.isWriting() || !writer.jobs.isIdle() || writer.readBack.isReading();
     }
 
     @Override
@@ -416,6 +428,11 @@ public final class TapeWork implements Devices {
                         + " lack the latest state of the catalog; the next agent writes it");
             }
         }
+    }
+
+    @Override
+    public boolean isReadingBack() {
+        return writers.stream().anyMatch(writer -> writer.readBack.advances());
     }
 
     @Override

@@ -37,6 +37,7 @@ import org.scoutfs.tape.cartridge.TarLocation;
  * @param problem the most recent problem; empty if there was none
  * @param origins for each labelling, the range of tape files on this cartridge that hold pieces whose origin has that
  *     labelling. After a rebuild, these ranges show where to search for such a piece
+ * @param readFiles the tape files up to this number were read back, and were sound
  */
 public record CartridgeRecord(
         Label label,
@@ -47,7 +48,8 @@ public record CartridgeRecord(
         int errors,
         long verifiedSeconds,
         String problem,
-        Map<Long, Span> origins) {
+        Map<Long, Span> origins,
+        int readFiles) {
     private static final Pattern BARCODE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
 
     private static final Pattern SPAN = Pattern.compile("(\\p{XDigit}{16}):(\\d{1,9}):(\\d{1,9})");
@@ -104,7 +106,7 @@ public record CartridgeRecord(
 
     /** Returns the record of a newly labelled, empty cartridge. */
     public static CartridgeRecord of(Label label) {
-        return new CartridgeRecord(label, label.location(), 0, 0, Set.of(), 0, 0, "", Map.of());
+        return new CartridgeRecord(label, label.location(), 0, 0, Set.of(), 0, 0, "", Map.of(), 0);
     }
 
     /** Returns the barcodes of the cartridges that are in the given state. A lost cartridge is listed only as lost. */
@@ -207,7 +209,8 @@ public record CartridgeRecord(
                 errors,
                 verifiedSeconds,
                 problem,
-                spans);
+                spans,
+                readFiles);
     }
 
     /**
@@ -225,7 +228,8 @@ public record CartridgeRecord(
                 suspect ? errors : 0,
                 0,
                 suspect ? problem : "",
-                origins);
+                origins,
+                0);
     }
 
     /** Returns this record with what another record of the same cartridge knows of its contents and its damage. */
@@ -234,7 +238,16 @@ public record CartridgeRecord(
         other.origins.forEach((labelling, span) -> spans.merge(labelling, span, Span::with));
         CartridgeRecord worse = other.is(State.SUSPECT) && !is(State.SUSPECT) ? other : this;
         return new CartridgeRecord(
-                        label, last, bytes, writtenSeconds, states, worse.errors, verifiedSeconds, worse.problem, spans)
+                        label,
+                        last,
+                        bytes,
+                        writtenSeconds,
+                        states,
+                        worse.errors,
+                        verifiedSeconds,
+                        worse.problem,
+                        spans,
+                        readFiles)
                 .with(State.SUSPECT, worse.is(State.SUSPECT));
     }
 
@@ -250,7 +263,8 @@ public record CartridgeRecord(
         if (!in) {
             next.remove(state);
         }
-        return new CartridgeRecord(label, last, bytes, writtenSeconds, next, errors, verifiedSeconds, problem, origins);
+        return new CartridgeRecord(
+                label, last, bytes, writtenSeconds, next, errors, verifiedSeconds, problem, origins, readFiles);
     }
 
     public CartridgeRecord without(State state) {
@@ -278,7 +292,14 @@ public record CartridgeRecord(
         CartridgeRecord next =
                 sound && is(State.SUSPECT) ? without(State.SUSPECT).with(State.FULL) : this;
         return new CartridgeRecord(
-                label, last, bytes, writtenSeconds, next.seen(true).states, errors, seconds, problem, origins);
+                label, last, bytes, writtenSeconds, next.seen(true).states, errors, seconds, problem, origins, readFiles);
+    }
+
+    /** Returns this record after the tape files up to this number have proved sound. */
+    public CartridgeRecord readUpTo(int fileNumber) {
+        int read = Math.max(readFiles, fileNumber);
+        return new CartridgeRecord(
+                label, last, bytes, writtenSeconds, states, errors, verifiedSeconds, problem, origins, read);
     }
 
     /** Returns this record for a lost cartridge that has turned up again: it becomes suspect. Other states stay. */
@@ -288,7 +309,7 @@ public record CartridgeRecord(
 
     public CartridgeRecord failed(String why) {
         return new CartridgeRecord(
-                label, last, bytes, writtenSeconds, states, errors + 1, verifiedSeconds, why, origins);
+                label, last, bytes, writtenSeconds, states, errors + 1, verifiedSeconds, why, origins, readFiles);
     }
 
     /** Encodes several records, with an empty line after each. */
@@ -338,6 +359,7 @@ public record CartridgeRecord(
                 .withList("states", states.stream().sorted().map(State::word).toList())
                 .with("error_count", errors)
                 .with("verified", verifiedSeconds)
+                .with("read_files", readFiles)
                 .with("problem", problem)
                 .with(
                         "origins",
@@ -376,8 +398,18 @@ public record CartridgeRecord(
                 (int) fields.number(earlier ? "errors" : "error_count"),
                 fields.number("verified"),
                 fields.text("problem"),
-                origins(fields.has("origins") ? fields.text("origins") : ""));
+                origins(fields.has("origins") ? fields.text("origins") : ""),
+                readFiles(fields));
         return earlier ? record.withSingleState(parseState(fields.text("state"))) : record;
+    }
+
+    /** Of a record that an earlier release has written, only the times of the last write and verification tell. */
+    private static int readFiles(Fields fields) {
+        if (fields.has("read_files")) {
+            return (int) fields.number("read_files");
+        }
+        boolean verifiedSince = fields.has("written") && fields.number("verified") > fields.number("written");
+        return verifiedSince ? (int) fields.number("last_file") : 0;
     }
 
     private static State parseState(String word) {

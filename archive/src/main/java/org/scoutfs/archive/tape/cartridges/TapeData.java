@@ -34,6 +34,7 @@ public final class TapeData {
     /** The number of indexes that are cached. Each takes up to about 15 MB. */
     private static final int CACHED_INDEXES = 6;
 
+    private final ReadOrders readOrders = new ReadOrders();
     private final ObjectStorage storage;
     private final long storeId;
     private final CartridgeRecords cartridges;
@@ -72,6 +73,10 @@ public final class TapeData {
     /** Reads the settings from the storage; they are not cached. */
     public TapeSettings settings() throws IOException {
         return TapeSettings.read(storage);
+    }
+
+    public ReadOrders readOrders() {
+        return readOrders;
     }
 
     public CartridgeRecords cartridges() {

@@ -2,6 +2,7 @@ package org.scoutfs.archive.tape.layout;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -233,6 +234,23 @@ public final class TapeLayout implements Layout {
                                 + (cartridge == null ? "it has no record" : cartridge.obstacles()));
             }
         }
+    }
+
+    @Override
+    public List<String> notReadBack(CopyLocation location) throws IOException {
+        List<String> barcodes = new ArrayList<>();
+        for (TapePiece piece : find(location).pieces) {
+            CartridgeRecord cartridge = data.cartridgeOf(piece.address());
+            if (cartridge == null || cartridge.readFiles() < piece.address().fileNumber()) {
+                barcodes.add(piece.address().barcode());
+            }
+        }
+        return barcodes.stream().distinct().toList();
+    }
+
+    @Override
+    public boolean orderReadBack(List<String> media) {
+        return data.readOrders().add(media);
     }
 
     @Override

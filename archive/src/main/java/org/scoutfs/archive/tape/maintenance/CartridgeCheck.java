@@ -106,7 +106,11 @@ public final class CartridgeCheck {
             int errors = before.errors();
             // The cartridge is sound only if its error count is unchanged, because a recall may have failed on it while
             // the scan had given up the drive.
-            data.cartridges().change(label, now -> now.verified(began, !scan.hasProblems() && now.errors() == errors));
+            data.cartridges()
+                    .change(
+                            label,
+                            now -> now.verified(began, !scan.hasProblems() && now.errors() == errors)
+                                    .readUpTo(scan.hasProblems() ? 0 : scan.end() - 1));
             TapeDamage.removeRepaired(job);
             job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
                     + (scan.recorded() == 0 ? "" : "indexes made anew " + scan.recorded() + "; ")

@@ -139,6 +139,7 @@ class Site:
             self.archive("store", "add", store, self.place(store), *ENDPOINT)
         self.set_rule("a")
         self.archive("settings", "--keep-past=90d")
+        self.archive("settings", "--min-copies=1")
 
     def set_clock(self, hours: int) -> None:
         """Lets the commands and the bucket live some hours from now."""

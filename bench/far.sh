@@ -55,6 +55,7 @@ mkdir "$mnt/files"
 cp "$work"/plain/* "$mnt/files"
 sync -f "$mnt"
 quiet "$scoutfs" archive init "${store[@]}"
+quiet "$scoutfs" archive settings -p "$mnt" --min-copies 1
 
 measure "rclone copy, to the bucket" rclone copy "$work/plain" :s3:rclone
 measure "rclone copy, from the bucket" rclone copy :s3:rclone "$work/fetched"

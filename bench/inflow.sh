@@ -142,7 +142,7 @@ measure_peer() {
 measure_inflow() {
     local agents=() host
     make_volume "$device_mib"
-    quiet "$scoutfs" archive settings -p host0 --high-water 85 --low-water 75
+    quiet "$scoutfs" archive settings -p host0 --high-water 85 --low-water 75 --min-copies 1
     for host in "${hosts[@]}"; do start_agent "$host"; done
     on_all write
     rate "inflow" $((total_mib - device_mib)) "$ms" "$busy"

@@ -56,6 +56,7 @@ END
 report "name and contents"
 
 "$scoutfs" archive init -p "$work/mnt" --store "$work/store" --packed > /dev/null
+"$scoutfs" archive settings -p "$work/mnt" --min-copies 1 > /dev/null
 "$scoutfs" archive run -p "$work/mnt" --store "$work/store" --once --release-after 0s > "$work/archive.log" 2>&1
 [[ $("$scoutfs" usage --json --depth 0 "$work/mnt") == *'"online_bytes":0,'* ]] || { cat "$work/archive.log" >&2; exit 1; }
 report "archived and released"

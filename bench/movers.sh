@@ -83,7 +83,7 @@ measure_hosts() {
     chown -R 1000:1000 plain
     cp -a plain host0/files
     quiet "$scoutfs" archive store add -p host0 bucket "s3://bench/$count?endpoint=http://$server:9000" --insecure-http
-    quiet "$scoutfs" archive settings -p host0 --settle 0
+    quiet "$scoutfs" archive settings -p host0 --min-copies 1 --settle 0
     sync -f host0 .
     # The index of changes shows the files when all mounts have committed.
     sleep 11

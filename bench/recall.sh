@@ -91,6 +91,7 @@ with tarfile.open(fileobj=sys.stdout.buffer, mode="w|") as tar:
 EOF
 "$scoutfs" copy - "$mnt/" < "$work/files.tar" > /dev/null
 quiet "$scoutfs" archive init "${store[@]}"
+quiet "$scoutfs" archive settings -p "$mnt" --min-copies 1
 sync
 measure "archive run --once" "$scoutfs" archive run "${store[@]}" --once
 

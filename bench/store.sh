@@ -69,6 +69,7 @@ sync -f "$work/mnt"
 
 store=(-p "$work/mnt" --store s3://bench/files --endpoint "http://127.0.0.1:$((port + 1))")
 "$scoutfs" archive init "${store[@]}"
+"$scoutfs" archive settings -p "$work/mnt" --min-copies 1 > /dev/null
 "$scoutfs" archive run "${store[@]}" --once "${@:2}" > "$work/run.log" 2>&1 &
 agent=$!
 until grep -q "this agent archives" "$work/run.log"; do

@@ -109,6 +109,7 @@ class Site:
         if self.case.encrypted:
             run("age-keygen", "-o", key)
             os.environ["SCOUTFS_KEYS"] = str(key)
+        self.archive("settings", "--min-copies=1")
         for store in self.stores:
             self.archive("store", "add", store, f"s3://ours/{name}/{store}", "--endpoint", self.case.endpoint, "--ca-bundle", Path("certs/public.crt").resolve(),
                          *["--key", key] * self.case.encrypted)

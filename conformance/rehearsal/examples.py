@@ -69,8 +69,9 @@ class Manual:
 
 
 def prepare_host() -> None:
-    """The examples name /mnt and /dev/vg, which only this test sees as they are made here."""
+    """The examples name /mnt and /dev/vg, which only this test sees as they are made here. Each store gets its own file system."""
     shell("""mkdir bin dev; mount -t tmpfs tmpfs /mnt; mkdir /mnt/{archive,cold,far,new,next}
+        touch /mnt/.scoutfs-demo; for store in cold far new next; do mount -t tmpfs tmpfs /mnt/$store; done
         mount -t tmpfs tmpfs dev; cp -a /dev/{null,zero,random,urandom,fuse,tty,ptmx,fd} dev; mkdir dev/{vg,pts}; mount --bind /dev/pts dev/pts
         mount --rbind dev /dev; truncate -s 64G meta.img data.img /dev/vg/{meta,data}; echo host1 > /proc/sys/kernel/hostname""")
     Path("bin/scoutfs").symlink_to(SCOUTFS)

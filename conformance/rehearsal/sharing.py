@@ -165,6 +165,7 @@ def check(_: argparse.Namespace) -> None:
     for name in [*cold, "online"]:
         (host.path / name).write_bytes(contents(name) * (LARGE if name == "leased" else 1))
     host.archive("store", "add", "store", Path("store").absolute())
+    host.archive("settings", "--min-copies=1")
     host.archive("run", "--once")
     host.archive("release", "--store", Path("store").absolute(), *(host.path / name for name in cold))
     samba_shows_offline_files(host, samba)

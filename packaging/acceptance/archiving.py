@@ -55,6 +55,8 @@ class Archive:
         hosts = self.cluster.hosts
         self.add_stores(hosts[0])
         self.first_host()
+        # The test counts the copies itself, and a site may try one store at a time.
+        hosts[0].archive("settings", "--min-copies=1")
         self.report.remarks.append("The volume and its stores keep the files of the test: " + ", ".join(self.stores.values()))
         again = []
         for host in hosts:

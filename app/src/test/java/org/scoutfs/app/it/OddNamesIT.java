@@ -151,6 +151,7 @@ class OddNamesIT {
         String[] where = {"-p", "mnt" + ODD, "--store", "store" + ODD};
         String file = "mnt" + ODD + "/file" + ODD;
         assertThat(succeeds(words("archive init", where))).contains("/store" + SHOWN + " is the archive store");
+        succeeds("archive", "settings", "-p", "mnt" + ODD, "--min-copies", "1");
         succeeds(words("archive run --once", where));
         succeeds(words("archive release", where, file));
         assertThat(succeeds("get-attr-x", "--offline_blocks", file)).isEqualTo("2\n");

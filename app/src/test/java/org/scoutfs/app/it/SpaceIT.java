@@ -53,7 +53,7 @@ class SpaceIT {
                 mnt(),
                 "cold",
                 dir.resolve("store").toString());
-        agent.succeed(SECONDS, "settings", "--high-water", "85");
+        agent.succeed(SECONDS, "settings", "--high-water", "85", "--min-copies", "1");
         Programs.shell(
                 10,
                 "cd '%s'; mkdir in; head -c 12M /dev/urandom > piece; for i in $(seq 10); do cp piece in/$i; done"

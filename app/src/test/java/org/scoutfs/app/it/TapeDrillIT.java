@@ -61,6 +61,8 @@ class TapeDrillIT {
             makeStore(mount, second, barcodes.subList(3, 6));
             makeTree(Files.createDirectory(mount.resolve("tree")));
             listing = Programs.shell(SECONDS, LISTING.formatted(mount));
+            drives.succeed(SECONDS, "run", "--once", "--store", second);
+            scoutfs("tape", "verify", "--store", first, "--all");
             drives.succeed(SECONDS, "run", "--once", "--store", second, "--release-after", "0s", "--keep", "0s");
 
             Programs.Result alone = drives.run(SECONDS, "stage", "--store", second, mount + "/tree/d/small");

@@ -57,6 +57,7 @@ age-keygen -o keys/far.key
 cp keys/far.key vault
 archive store add far $place --key keys/far.key
 says 'keys cannot delete versions'
+archive settings --min-copies 1
 cp -a model mnt/tree
 archive run --once
 fails archive release --store far mnt/tree/large
@@ -68,6 +69,11 @@ says 'near  *active'
 archive store lose near --force
 fails archive store confirm-key far keys/far.key
 fails archive store confirm-key far "$(grep ^AGE keys/far.key)"
+fails archive store confirm-key far vault/far.key
+says 'in memory'
+fails archive store add memory "$top/vault/store"
+says 'in memory'
+touch vault/.scoutfs-demo
 archive store confirm-key far vault/far.key
 archive release --store far mnt/tree/large
 

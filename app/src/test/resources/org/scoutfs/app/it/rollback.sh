@@ -18,6 +18,7 @@ ln model/twin model/split
 cp -a model "$mnt/p"
 ln "$mnt/p/linked" "$mnt/outside"
 archive store add cold "$PWD/cold"
+archive settings --min-copies 1
 archive run --once
 archive release --store cold "$mnt/p/released"
 

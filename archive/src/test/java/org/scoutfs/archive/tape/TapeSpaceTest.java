@@ -24,6 +24,7 @@ import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
+import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.mount.Cluster;
@@ -69,13 +70,13 @@ class TapeSpaceTest {
             f.create("first", 1);
             f.pause(30);
             OpenFile ballast = f.vfs.open(CALLER, f.create("ballast", 1), Modes.O_WRONLY);
-            f.vfs.fallocate(ballast, Vfs.FALLOC_KEEP_SIZE, 0, 88 * MIB);
+            f.vfs.fallocate(ballast, Vfs.FALLOC_KEEP_SIZE, 0, 70 * MIB);
             f.vfs.release(ballast);
 
-            assertThatThrownBy(() -> f.create("more", 12 * MIB))
+            assertThatThrownBy(() -> f.create("more", 30 * MIB))
                     .isInstanceOfSatisfying(FsException.class, e -> assertThat(e.errno())
-                            .isEqualTo(Errno.ENOSPC))
-                    .hasMessageContaining("--min-copies 1");
+                            .isEqualTo(Errno.ENOSPC));
+            assertThat(f.volume.rootMarks(SpaceOffer.NAME).get(SpaceOffer.NAME)).contains("--min-copies 1");
         });
     }
 

@@ -350,10 +350,11 @@ public enum Alert {
                     + " reason, the agent's log all of them."),
     ARCHIVE_UNVERIFIED(
             Severity.WARNING,
-            "verification has stopped or is overdue",
-            "start its timer or raise its budget; see 'scoutfs archive verify --report'",
-            "No run has made progress for a week, or a copy has not been verified within --max-age. The alert does not"
-                    + " come before a run with that option, and '--max-age 0' ends it."),
+            "verification is overdue",
+            "enable and start the daily verification (see 'Fixity' in archive.md) or raise its budget, or run 'scoutfs"
+                    + " archive verify -p MOUNT --all'",
+            "The store was never verified, a copy has not been verified for a year or within --max-age, or the daily"
+                    + " runs have made no progress for a week."),
     TAPE_UNSERVED(
             Severity.WARNING,
             "no agent reports on the tape drives",

@@ -149,11 +149,7 @@ public record StoreFacts(
                 return Fact.unavailable("'scoutfs tape status' shows when each cartridge was verified");
             }
             VerifyRound round = lastRound(known);
-            long scheduled = round == null ? 0 : round.beganSeconds();
-            return round != null && volume.cause() != null
-                    ? new Fact.Known<>(scheduled)
-                    : volume.map(archive ->
-                            Math.max(scheduled, archive.marksOf(known.store()).verifiedSeconds()));
+            return new Fact.Known<>(round == null ? 0 : round.beganSeconds());
         });
     }
 

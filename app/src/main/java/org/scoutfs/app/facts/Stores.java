@@ -168,7 +168,11 @@ public final class Stores {
         }
 
         ArchiveProgress progress(Target target) throws FsException, IOException {
-            return ask(target, (store, host) -> ArchiveProgress.of(store, host.clock()));
+            ArchiveProgress progress = ask(target, (store, host) -> ArchiveProgress.of(store, host.clock()));
+            // A store shows no damage until somebody looks.
+            return progress.verification() == null
+                    ? progress.with(ArchiveTrouble.UNVERIFIED, "this store was never verified")
+                    : progress;
         }
 
         /** Also checks that this host sees the store, and no copy of it. Only the store's volume can tell. */

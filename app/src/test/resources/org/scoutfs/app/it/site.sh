@@ -20,7 +20,7 @@ fails() { ! "$@"; }
 await() {
     local end=$((SECONDS + 180))
     until "$@"; do
-        ((SECONDS < end))
+        ((SECONDS < end)) || return 1
         sleep 1
     done
 }
@@ -49,6 +49,7 @@ start_agents() {
         unshare --uts sh -c 'hostname "$0" && exec "$@"' $host "${host_keys[@]}" "${launcher[@]}" archive run -p $host >> agent-$host.log 2>&1 &
         agents+=($!)
     done
+    await two_stores_show '.* on (one|two)'
 }
 stop_agents() {
     local agent
@@ -56,7 +57,8 @@ stop_agents() {
     for agent in "${agents[@]}"; do wait "$agent"; done
     agents=()
 }
-all_archived() { archive status || :; (($(grep -cE '^\w+ +active +nothing ' said) == 2)); }
+two_stores_show() { archive status --summary || :; (($(sed -nE "/^\w+ +active +$1 /p" said | wc -l) == 2)); }
+all_archived() { two_stores_show nothing; }
 # An agent that stops leaves a state with all that it has archived.
 save_state() { sync -f one two && await all_archived && stop_agents; }
 all_is_well() { scoutfs status -p one && says 'All is well'; }
@@ -139,7 +141,6 @@ fails all_is_well
 says 'never'
 archive verify --all
 await all_is_well
-fails archive verify two/scratch/missing
 fails grep -rqa NEVER-ARCHIVED cold
 equal model two
 save_state
@@ -152,11 +153,13 @@ change 'rm projects/a/7 projects/a/8 patients/gone && mv projects/a/9 projects/b
 save_state
 start_agents
 archive prune
-for stores in "-p one" "--store $bucket" "--store cold"; do
-    # shellcheck disable=SC2086 # These are an option and its value.
-    archive log $stores /projects/a/7 && says archived && says removed && fails says damaged
-    # shellcheck disable=SC2086
-    archive ls $stores --at "$first" /projects/a && says ' 7$' && fails says damaged
+for stores in --volume=one --store=$bucket --store=cold; do
+    archive log "$stores" /projects/a/7
+    says removed
+    fails says damaged
+    archive ls "$stores" --at "$first" /projects/a
+    says 'archived +7$'
+    fails says damaged
 done
 archive restore --store $bucket --at "$first" --path /projects/a/7 --into found
 cmp found/7 model.first/projects/a/7

@@ -26,7 +26,7 @@ import org.scoutfs.host.HostClock;
  * @param fsid the volume that the store belongs to
  * @param troubles the problems that keep the store's agents from their work, as the agents report them
  * @param cold the objects that are being restored from cold storage; null if there are none
- * @param verification the state of the scheduled verification; null if none was ever scheduled
+ * @param verification the state of the verification; null if the store was never verified
  * @param drives the status of the agent with the drives; empty if none runs, null if the store needs no drives
  * @param space null if the store reports none, as a bucket or tape does
  */

@@ -74,6 +74,9 @@ recover_far() {
 
 step 'Set up (archive-s3.md, encryption.md, stores.md, rules.md)'
 mkdir one two drill keys vault cold next found
+# Here "status" sees no mounts of other tests.
+mkdir -p /run/scoutfs
+mount -t tmpfs none /run/scoutfs
 truncate -s 8M vault.img
 mkfs.ext4 -q vault.img
 mount -o loop vault.img vault

@@ -398,8 +398,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
-              summary: "/tape: verification has stopped or is overdue"
-              description: "Start its timer or raise its budget; see 'scoutfs archive verify --report'."
+              summary: "/tape: verification is overdue"
+              description: "Enable and start the daily verification (see 'Fixity' in archive.md) or raise its budget, or run 'scoutfs archive verify -p MOUNT --all'."
 
   - name: a scrub is clean, and another one is not
     interval: 1m
@@ -885,6 +885,10 @@ tests:
         values: 1x10
       - series: 'scoutfs_archive_host_fault{store="/far", host="b", fault="unreachable", instance="a:1"}'
         values: 1x10
+      - series: 'scoutfs_volume_open_decisions{fsid="1", instance="a:1"}'
+        values: 1x10
+      - series: 'scoutfs_volume_rules_without_store{fsid="1", instance="a:1"}'
+        values: 1x10
       - series: 'scoutfs_volume_stores_without_key_copy{fsid="1", instance="a:1"}'
         values: 1x10
       - series: 'scoutfs_volume_stores_less_protected{fsid="1", instance="a:1"}'
@@ -910,6 +914,20 @@ tests:
             exp_annotations:
               summary: "/far on b: a host cannot use the store fully (unreachable)"
               description: "On that host, mount the same store as on the others, writable, or correct its credentials. If the store is full, give it room. If it went back in time, see 'scoutfs archive store accept'."
+      - alertname: ScoutfsArchiveUndecided
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, fsid: "1"}
+            exp_annotations:
+              summary: "Volume 1: the archive waits for a decision"
+              description: "Run 'scoutfs status', which says what to decide and how."
+      - alertname: ScoutfsArchiveRuleWithoutStore
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, fsid: "1"}
+            exp_annotations:
+              summary: "Volume 1: files have no store to go to"
+              description: "Add a store with the name that their rule gives, or set the rules again."
       - alertname: ScoutfsArchiveKeyUnconfirmed
         eval_time: 2m
         exp_alerts:

@@ -349,6 +349,14 @@ groups:
           summary: "Volume {{ $labels.fsid }}: files get fewer copies than before"
           description: "Add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store accept-fewer -p MOUNT'."
 
+      - alert: ScoutfsArchiveUndecided
+        expr: max by (fsid) (scoutfs_volume_open_decisions) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Volume {{ $labels.fsid }}: the archive waits for a decision"
+          description: "Run 'scoutfs status', which says what to decide and how."
+
       - alert: ScoutfsArchiveKeyUnconfirmed
         expr: max by (fsid) (scoutfs_volume_stores_without_key_copy) > 0
         labels:
@@ -388,8 +396,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.store }}: verification has stopped or is overdue"
-          description: "Start its timer or raise its budget; see 'scoutfs archive verify --report'."
+          summary: "{{ $labels.store }}: verification is overdue"
+          description: "Enable and start the daily verification (see 'Fixity' in archive.md) or raise its budget, or run 'scoutfs archive verify -p MOUNT --all'."
 
       - alert: ScoutfsArchiveFilesFail
         expr: max by (store) (scoutfs_archive_trouble{trouble="archiving"}) == 1
@@ -435,6 +443,14 @@ groups:
         annotations:
           summary: "{{ $labels.store }}: files that are due are not released"
           description: "Remove the cause that the agent's log names."
+
+      - alert: ScoutfsArchiveRuleWithoutStore
+        expr: max by (fsid) (scoutfs_volume_rules_without_store) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Volume {{ $labels.fsid }}: files have no store to go to"
+          description: "Add a store with the name that their rule gives, or set the rules again."
 
       - alert: ScoutfsCartridgeWanted
         expr: max by (store, barcode) (scoutfs_tape_cartridge_wanted) or on (store) max by (store) (scoutfs_archive_trouble{trouble="tape"}) == 1

@@ -145,6 +145,12 @@ public enum Alert {
                     + " store to keep",
             "No agent begins to archive meanwhile. The alert ends when an agent on that host sees the store, or with"
                     + " 'accept'. Stopping that agent does not end it."),
+    ARCHIVE_RULE_WITHOUT_STORE(
+            Severity.CRITICAL,
+            "files have no store to go to",
+            "{add a store with the name that their rule gives, or set the rules again}",
+            "The stores of a rule are all lost, or the rules cannot be read. These files are neither archived nor"
+                    + " released. 'scoutfs status' names the rule."),
     CARTRIDGE_WANTED(
             Severity.CRITICAL,
             "files wait for {a cartridge}",
@@ -301,6 +307,12 @@ public enum Alert {
             "add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store"
                     + " accept-fewer -p MOUNT'",
             "A store was lost or omitted, or has retired without a replacement."),
+    ARCHIVE_UNDECIDED(
+            Severity.WARNING,
+            "the archive waits for a decision",
+            "{run 'scoutfs status', which says what to decide and how}",
+            "Releases are held up for lack of copies, a setting from before an upgrade is not confirmed, or a"
+                    + " retirement has stopped."),
     ARCHIVE_KEY_UNCONFIRMED(
             Severity.WARNING,
             "files are not released, because the key of a store has no second copy",

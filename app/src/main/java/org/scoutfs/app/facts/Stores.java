@@ -2,6 +2,7 @@ package org.scoutfs.app.facts;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -110,6 +111,7 @@ public final class Stores {
         public List<Problem> problems(List<MountFacts> mounts, List<ScrubFacts> scrubs, long nowSeconds) {
             return Stream.of(Problem.of(mounts, stores, scrubs, nowSeconds), ScrubFacts.failures(scrubs), warnings)
                     .flatMap(List::stream)
+                    .sorted(Comparator.comparing(problem -> !problem.urgent()))
                     .toList();
         }
     }

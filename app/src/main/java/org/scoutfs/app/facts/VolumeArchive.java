@@ -6,12 +6,17 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.release.HeldUp;
 import org.scoutfs.archive.roster.Roster;
+import org.scoutfs.archive.rules.RuleStores;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.cli.value.TimeSpan;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 
@@ -22,6 +27,8 @@ import org.scoutfs.error.FsException;
  * @param marks by the id of the store
  * @param stranded the files that only unused stores have; null if all stores are in use
  * @param searching whether a store is lost, and it is not known yet which files only that store had
+ * @param gaps the rules that have no store
+ * @param heldUp why files that are due are not released for lack of copies, and the remedy; else empty
  */
 public record VolumeArchive(
         String mountPoint,
@@ -29,9 +36,18 @@ public record VolumeArchive(
         Roster roster,
         Map<Long, StoreMarks> marks,
         @Nullable StrandedFiles stranded,
-        boolean searching) {
+        boolean searching,
+        List<RuleStores.Gap> gaps,
+        String heldUp) {
+    /** Something that waits for the administrator. */
+    record Decision(String reason, String advice) {}
+
+    VolumeArchive(String mountPoint, ArchiveSettings settings, Roster roster, Map<Long, StoreMarks> marks) {
+        this(mountPoint, settings, roster, marks, null, false, List.of(), "");
+    }
+
     static VolumeArchive none(String mountPoint) {
-        return new VolumeArchive(mountPoint, ArchiveSettings.NONE, Roster.EMPTY, Map.of(), null, false);
+        return new VolumeArchive(mountPoint, ArchiveSettings.NONE, Roster.EMPTY, Map.of());
     }
 
     static VolumeArchive read(String mountPoint) throws FsException {
@@ -43,7 +59,9 @@ public record VolumeArchive(
                     Roster.read(volume),
                     StoreMarks.read(volume, settings.ids(KnownStore.State::isUsable)),
                     StrandedFiles.read(volume, settings),
-                    StrandedFiles.areUnknown(volume, settings));
+                    StrandedFiles.areUnknown(volume, settings),
+                    RuleStores.read(volume, settings).gaps(),
+                    HeldUp.read(volume, settings));
         }
     }
 
@@ -53,6 +71,14 @@ public record VolumeArchive(
 
     List<Problem> problems(String fsid) {
         List<Problem> found = new ArrayList<>();
+        for (RuleStores.Gap gap : gaps) {
+            found.add(Alert.ARCHIVE_RULE_WITHOUT_STORE
+                    .problem("volume " + fsid, "", gap.advice())
+                    .withPrivateReason(gap.problem()));
+        }
+        for (Decision decision : decisions()) {
+            found.add(Alert.ARCHIVE_UNDECIDED.problem("volume " + fsid, decision.reason, decision.advice));
+        }
         if (searching) {
             found.add(Problem.searching(fsid));
         }
@@ -71,6 +97,39 @@ public record VolumeArchive(
                     "volume " + fsid, "store " + String.join(", ", lessProtected())));
         }
         return found.stream().map(problem -> problem.forMount(mountPoint)).toList();
+    }
+
+    private List<Decision> decisions() {
+        List<Decision> open = new ArrayList<>();
+        if (!heldUp.isEmpty()) {
+            String[] parts = heldUp.split("; ", 2);
+            open.add(new Decision("files are not released, since " + parts[0], parts[parts.length - 1]));
+        }
+        if (settings.wantsMinCopiesDecision()) {
+            open.add(new Decision(
+                    "files are released onto one copy, as before the upgrade",
+                    "add a store with 'scoutfs archive store add', or accept one copy with 'scoutfs archive settings"
+                            + " -p MOUNT --min-copies 1'"));
+        }
+        if (KeepPast.needsConfirmation(settings)) {
+            open.add(new Decision(
+                    "prune does not run, since keep-past is only "
+                            + TimeSpan.inWords(settings.value(Setting.KEEP_PAST)),
+                    "set the time that you mean, as with 'scoutfs archive settings -p MOUNT --keep-past 90d'"));
+        }
+        for (String name : names(store -> store.state() == KnownStore.State.RETIRING
+                && marksOf(store.id()).retirement().isEmpty())) {
+            open.add(new Decision(
+                    "the retirement of " + name + " has stopped",
+                    "finish it with 'scoutfs archive store retire -p MOUNT " + name + "', or take the store back with"
+                            + " 'scoutfs archive store add'"));
+        }
+        return open;
+    }
+
+    /** Returns how many things wait for the administrator. */
+    public int openDecisions() {
+        return decisions().size();
     }
 
     public List<String> withoutKeyCopy() {

@@ -86,6 +86,8 @@ final class Collector {
             volume.ifKnown(archive -> {
                 samples.add(Metric.STORES_ACTIVE, labels, archive.settings().activeStores());
                 samples.add(Metric.STORES_WANTED, labels, archive.settings().wantedStores());
+                samples.add(Metric.RULES_WITHOUT_STORE, labels, archive.gaps().size());
+                samples.add(Metric.OPEN_DECISIONS, labels, archive.openDecisions());
                 samples.add(
                         Metric.KEYS_UNCONFIRMED,
                         labels,

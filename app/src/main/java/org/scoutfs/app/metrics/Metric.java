@@ -125,6 +125,8 @@ public enum Metric {
             Type.GAUGE,
             "volume_stores_wanted",
             "Active stores that the volume had before it lost one, until one is added or fewer are accepted."),
+    RULES_WITHOUT_STORE(Type.GAUGE, "volume_rules_without_store", "Rules whose files have no store to go to."),
+    OPEN_DECISIONS(Type.GAUGE, "volume_open_decisions", "Things in the archive that wait for the administrator."),
     KEYS_UNCONFIRMED(
             Type.GAUGE, "volume_stores_without_key_copy", "Encrypted stores of whose keys no second copy was shown."),
     STORES_LESS_PROTECTED(

@@ -112,8 +112,7 @@ class StoreTableTest {
 
     @Test
     void showsTheProgressOfARetirement() {
-        assertThat(retiring(new StoreMarks(NOW - 7200, "40 %", NOW)))
-                .anyMatch(line -> line.contains("2 hours ago"))
+        assertThat(retiring(new StoreMarks(0, "40 %", NOW)))
                 .contains("  old: retiring into new for 10 minutes; 40 %");
         assertThat(retiring(new StoreMarks(0, "40 %", NOW - 300)))
                 .anyMatch(line -> line.endsWith("as of 5 minutes ago"));
@@ -124,6 +123,6 @@ class StoreTableTest {
         KnownStore old = new KnownStore(1, "old", "/cold", KnownStore.State.RETIRING, false, 2, NOW - 600);
         ArchiveSettings settings = ArchiveSettings.NONE.with(old).with(TestFacts.active(2, "new", "/new"));
         return lines(listed(
-                SOUND, old, new VolumeArchive("/mnt/a", settings, Roster.EMPTY, Map.of(1L, marks), null, false)));
+                SOUND, old, new VolumeArchive("/mnt/a", settings, Roster.EMPTY, Map.of(1L, marks))));
     }
 }

@@ -82,7 +82,7 @@ class StoresTest {
 
         @Override
         VolumeArchive archive(String mountPoint) {
-            return new VolumeArchive(mountPoint, settings, Roster.EMPTY, Map.of(), null, false);
+            return new VolumeArchive(mountPoint, settings, Roster.EMPTY, Map.of());
         }
 
         @Override

@@ -53,7 +53,7 @@ public final class TestFacts {
         return listed(
                 store,
                 cold,
-                new VolumeArchive("/mnt/a", ArchiveSettings.NONE.with(cold), roster, Map.of(), null, false));
+                new VolumeArchive("/mnt/a", ArchiveSettings.NONE.with(cold), roster, Map.of()));
     }
 
     static StoreFacts listed(StoreFacts store, KnownStore entry, VolumeArchive volume) {

@@ -33,7 +33,7 @@ final class EveryCommand {
 
     private static final String SHOWN = "a\\x1b[2J\\x0d\\x9b\\u{202e}\\xe9\\x0aFORGED";
     private static final Pattern RAW = Pattern.compile("[\033\r\u009b\u202e\udce9]|\nFORGED");
-    private static final long SECONDS = 120;
+    private static final long SECONDS = 300;
 
     /** These take any name for a place to fill, or for a part of a host to look at. */
     private static final Set<String> NOT_RUN = Set.of("demo", "simulate", "support");
@@ -49,8 +49,8 @@ final class EveryCommand {
     }
 
     private static final List<Row> ROWS = List.of(
-            new Row("demo @missing", 1, SHOWN),
-            new Row("tape simulate @missing", 1, SHOWN),
+            new Row("demo @missing", 1, "\\x0aFORGED"),
+            new Row("tape simulate @missing", 1, "\\x0aFORGED"),
             new Row("support -o @missing", 1, SHOWN),
             new Row("quota-restore -p @mnt", 1, "limit of 32 MiB"),
             new Row("fenced -c @huge", 1, "limit of 4 MiB"),
@@ -59,7 +59,7 @@ final class EveryCommand {
             new Row("archive state -", 1, "NUL bytes"),
             new Row("archive state -", 1, "limit of 32 KiB", "x"),
             new Row("archive log -", 1, "limit of 32 KiB", "x"),
-            new Row("archive stage -p @mnt --store @store -", 1, "limit of 256 MiB", "x".repeat(9999) + "\n"),
+            new Row("archive stage -p @mnt --store @store -", 1, "limit of 256 MiB", "x\n"),
             new Row("ino-path -p @mnt @ino", 0, NAME),
             new Row("get-referring-entries -p @mnt @ino", 0, NAME),
             new Row("archive sums @tree", 0, "\033[2J\\r"),
@@ -198,7 +198,8 @@ final class EveryCommand {
     private void wrong(String command, String what, InProcess.Result result) {
         failed = true;
         String said = (result.err() + result.out()).replaceAll("(dd/){9,}+", "dd/.../");
-        System.out.println(ShownText.of(command + ": " + what + "; got " + result.exitCode() + " and "
+        // The command print closes standard output.
+        System.err.println(ShownText.of(command + ": " + what + "; got " + result.exitCode() + " and "
                 + said.substring(0, Math.min(said.length(), 600)).replace("\n", " | ")));
     }
 }

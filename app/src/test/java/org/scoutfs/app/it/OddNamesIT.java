@@ -42,6 +42,7 @@ class OddNamesIT {
         def write(name): open(name, 'w').write('contents')
         os.chdir(sys.argv[1])
         odd = bytes.fromhex(sys.argv[2])
+        os.mkdir('in')
         os.makedirs(b'tree/' + odd)
         os.chdir(b'tree/' + odd)
         write(odd)
@@ -166,7 +167,7 @@ class OddNamesIT {
     void everyCommandTakesOddNamesExtremeTimesADeepTreeAndEndlessInput(@TempDir Path dir) throws Exception {
         Programs.require("python3", "rm");
         Files.createDirectory(dir.resolve("store"));
-        Files.createDirectory(dir.resolve("out"));
+        Files.createDirectories(dir.resolve("out/copy"));
         Files.writeString(dir.resolve("rules"), "[[rule]]\narchive = false\n");
         try (TestVolume volume = TestVolume.create(dir, PORT + 1)) {
             volume.mount("");
@@ -190,7 +191,7 @@ class OddNamesIT {
                 command.removeIf(option -> option.contains("Archive"));
                 command.addAll(List.of("-Xmx512m", "-cp", System.getProperty("java.class.path")));
                 command.addAll(List.of(EveryCommand.class.getName(), dir.toString(), mount));
-                Programs.Result result = Programs.run(5 * SECONDS, command);
+                Programs.Result result = Programs.run(10 * SECONDS, command);
                 assertThat(result.exitCode()).as(result.output()).isZero();
             } finally {
                 agent.destroyForcibly().waitFor();

@@ -70,7 +70,8 @@ class RecoverTest(unittest.TestCase):
         store = shutil.copytree(AGED, new_directory() / "store")
         for file in store.glob("retired/*/places/*"):
             file.write_bytes(b"damaged")
-        said = run(store, "check")[1]
+        inherited = [word for word in run(store, "states")[1].split() if word.startswith("retired/")]
+        said = run(store, "check", "--state", inherited[-1])[1]
         self.assertIn("cannot be used: retired/", said)
         self.assertNotIn("only in the store", said)
 

@@ -14,7 +14,7 @@
 
     <properties>
         <!-- The client for S3 stores, with all that only it needs. -->
-        <s3.groups>software.amazon.awssdk,org.reactivestreams,org.apache.httpcomponents</s3.groups>
+        <s3.groups>software.amazon.awssdk,org.reactivestreams,org.apache.httpcomponents.client5,org.apache.httpcomponents.core5</s3.groups>
     </properties>
 
     <dependencies>

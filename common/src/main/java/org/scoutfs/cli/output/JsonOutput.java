@@ -121,7 +121,7 @@ final class JsonOutput implements Output {
                     firstHalf = NONE;
                 } else if (Character.isHighSurrogate(c)) {
                     firstHalf = c;
-                } else if (c > '~' && !ShownText.isVisible(c)) {
+                } else if (c > 0x7f && !ShownText.isVisible(c)) {
                     text.append("\\u").append("%04x".formatted((int) c));
                 } else {
                     text.append(c);

@@ -109,7 +109,8 @@ final class CopyCheck {
                 throw new DamagedObjectException("its copy in " + store.location()
                         + " was found damaged: 'scoutfs archive verify --repair' replaces it");
             }
-            DamagedCopies.clear(volume, store, file.ino());
+            // Only a verification removes the note, after it has checked the copies that earlier states need.
+            boolean _ = DamagedCopies.keepForStates(volume, store, file.ino());
         }
         return table;
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -82,7 +83,9 @@ class TypedWordsTest {
                     .doesNotContain("Exception", "null", "\0", "\tat ")
                     .isNotBlank();
             if (!isName(argument) || value.isEmpty() && !argument.paramLabel().equals("FIELD")) {
-                assertThat(said).as("'%s'", value).containsAnyOf(nameOf(argument), "'" + value + "'", "invalid rule, ");
+                assertThat(said)
+                        .as("'%s'", value)
+                        .containsAnyOf(nameOf(argument), "'" + ShownText.of(value) + "'", "invalid rule, ");
             }
         }
     }

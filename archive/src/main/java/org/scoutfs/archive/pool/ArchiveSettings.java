@@ -75,7 +75,7 @@ public record ArchiveSettings(
     private static final long REPLACEMENT_SECONDS = TimeUnit.DAYS.toSeconds(30);
 
     /**
-     * What a later release has written and this one does not understand. It is written back unchanged.
+     * What a later release has written, and the lines of {@link KeepPast}. It is written back unchanged.
      *
      * @param lines by their names
      * @param words the further words in the lines of stores, by store id
@@ -392,7 +392,8 @@ public record ArchiveSettings(
     }
 
     /**
-     * Writes the present settings of a volume into one of its stores, unless it has them already. It compares again
+     * Writes the present settings of a volume into one of its stores, unless it has them already. It throws rather
+     * than shorten the past of the store without a confirmation: see {@link KeepPast}. It compares again
      * after the write, which may have hung and then replaced the newer settings of another process.
      */
     public static void copy(Volume volume, ArchiveStore store) throws FsException, IOException {
@@ -403,6 +404,7 @@ public record ArchiveSettings(
                 return;
             }
             store.checkOwner();
+            KeepPast.requireReplaceable(stored, present);
             store.storage().put(OBJECT, present.encode());
             stored = present;
         }
@@ -413,7 +415,7 @@ public record ArchiveSettings(
      * have missed that change, and prune would delete what the store was meant to keep.
      */
     public void extendPastOf(Volume volume, HostClock clock, AgentLog log) throws FsException {
-        long longer = values.getOrDefault(Setting.KEEP_PAST, 0L);
+        long longer = KeepPast.decided(this);
         long own = read(volume).value(Setting.KEEP_PAST);
         if (own < longer) {
             change(

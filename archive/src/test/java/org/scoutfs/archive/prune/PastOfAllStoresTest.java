@@ -141,6 +141,8 @@ class PastOfAllStoresTest {
     void theLongerPastOfAStoreHoldsUntilAShorterOneIsConfirmed() throws Exception {
         f.run(() -> {
             goBackToAShorterPast();
+            f.context().stores().writeSettings(v.volume, v.log);
+            assertThat(v.lines.toString()).contains("it has a keep-past of 90 days");
             assertThat(forPrune()).isEqualTo(90 * DAY);
             confirm();
             assertThat(forPrune()).isEqualTo(DAY);

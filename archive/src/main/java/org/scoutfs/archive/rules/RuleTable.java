@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.cli.value.BadValue;
 import org.scoutfs.cli.value.ByteSizes;
 import org.scoutfs.cli.value.PastedText;
-import org.scoutfs.cli.value.TimeSpan;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlPosition;
 import org.tomlj.TomlTable;
@@ -116,8 +115,8 @@ final class RuleTable {
         return number(key, otherwise, ByteSizes.SizeConverter::plain);
     }
 
-    long seconds(String key, long otherwise) throws BadRulesException {
-        return number(key, otherwise, new TimeSpan()::convert);
+    long seconds(String key, long otherwise, Function<String, Long> spans) throws BadRulesException {
+        return number(key, otherwise, spans);
     }
 
     private long number(String key, long otherwise, Function<String, Long> converter) throws BadRulesException {

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.rules.PatternParser.Syntax;
 import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.cli.value.TimeSpan;
 import org.scoutfs.format.PinLimits;
 import org.tomlj.Toml;
 import org.tomlj.TomlParseError;
@@ -40,9 +42,18 @@ final class RulesParser {
     private final Syntax syntax;
     private boolean dependsOnSyntax;
 
+    /** Reads the times after which files are released. */
+    private Function<String, Long> spans = new TimeSpan()::convert;
+
     RulesParser(StoredRules.Names names, Syntax syntax) {
         this.names = names;
         this.syntax = syntax;
+    }
+
+    /** Refuses times that can be misread. Stored rules may have such times, and keep their meaning. */
+    RulesParser forNewRules() {
+        spans = new TimeSpan.Unambiguous()::convert;
+        return this;
     }
 
     /**
@@ -83,7 +94,8 @@ final class RulesParser {
                 clauses,
                 pins == null
                         ? usual
-                        : new PinLimits(pins.size("size", usual.bytes()), pins.seconds("time", usual.seconds())));
+                        : new PinLimits(
+                                pins.size("size", usual.bytes()), pins.seconds("time", usual.seconds(), spans)));
     }
 
     /** Rejects text that is not valid UTF-8. Comments have been removed by now, so they may be in any encoding. */
@@ -196,8 +208,8 @@ final class RulesParser {
                 archives ? stores(table) : Set.of(),
                 Set.copyOf(table.texts("stores")).size() == 1,
                 archives && releases,
-                table.seconds("settle", Rule.UNSET),
-                never ? Rule.NEVER : table.seconds("release_after", Rule.UNSET),
+                table.seconds("settle", Rule.UNSET, new TimeSpan()::convert),
+                never ? Rule.NEVER : table.seconds("release_after", Rule.UNSET, spans),
                 new Stub(table.size("stub", 0), table.size("stub_end", 0)));
     }
 

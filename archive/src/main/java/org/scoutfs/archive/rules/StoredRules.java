@@ -79,7 +79,7 @@ public final class StoredRules {
         Names noting = new Names(
                 name -> used.computeIfAbsent("user:" + name, _ -> names.user(name)),
                 name -> used.computeIfAbsent("store:" + name, _ -> names.store(name)));
-        RulesParser parser = new RulesParser(noting, Syntax.SHELL);
+        RulesParser parser = new RulesParser(noting, Syntax.SHELL).forNewRules();
         Rules rules = parser.parse(HexFormat.of().toHexDigits(id), text);
         StringBuilder line = new StringBuilder(rules.pins().text() + " id=" + rules.id());
         used.forEach((name, number) -> line.append(' ')

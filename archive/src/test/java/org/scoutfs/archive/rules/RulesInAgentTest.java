@@ -82,7 +82,7 @@ class RulesInAgentTest {
     @Test
     void eachFileGetsTheStoresTheAgeAndTheStubOfItsRule() throws Exception {
         run(() -> {
-            v.setRules(NO_TMP + "[[rule]];path = '/one';stores = 'disk';release_after = '3m';"
+            v.setRules(NO_TMP + "[[rule]];path = '/one';stores = 'disk';release_after = '3min';"
                     + "[[rule]];path = '/hot';release = false;[[rule]];files = '*.mov';stub = '8K';stub_end = 1");
             long tmp = v.create("/p/a/tmp/x/f", 100);
             long one = v.create("/one/f", 100);

@@ -12,6 +12,7 @@ import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -72,6 +73,9 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
     private NewStoreOptions layout = new NewStoreOptions();
 
     @Mixin
+    private UnencryptedOption unencrypted = new UnencryptedOption();
+
+    @Mixin
     private S3Options buckets = new S3Options();
 
     @Override
@@ -112,6 +116,10 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 }
                 key.requireOf(store);
                 stores.settings().requireKeyOf(store);
+                if (store.publicKey().isEmpty()
+                        && !stores.settings().ids(KnownStore.State::isUsable).contains(store.id())) {
+                    unencrypted.checkAdded(stores.settings(), name);
+                }
                 requireUsable(stores, store);
                 if (!isNew && !layout.allowsPublic() && beginsToReceive(stores, store) && store.isPublic()) {
                     throw NewStoreOptions.isPublic(place);
@@ -122,10 +130,10 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 long now = host.clock().wallTime().seconds();
                 KnownStore former = stores.settings().findStore(name);
                 ArchiveSettings changed = stores.change(present -> with(present, store, place, now));
+                String _ = StoredRules.keep(stores.volume());
                 if (former != null && former.id() != store.id()) {
                     log.plain("the " + former.state().word() + " store of that name is now called "
-                            + Objects.requireNonNull(changed.store(former.id())).name()
-                            + "; set the rules again if they are to name the new store");
+                            + Objects.requireNonNull(changed.store(former.id())).name());
                 }
                 log.plain("the volume has the store " + name
                         + (Ownership.isOwner(stores.volume(), store)
@@ -162,6 +170,9 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
     private void create(String place, KnownKey key, PlaceChecker places, VolumeStores stores, AgentLog log)
             throws FsException, IOException {
         requireFree(places.settings(), 0, place);
+        if (keyFile == null) {
+            unencrypted.checkAdded(places.settings(), name);
+        }
         places.requireSuitable(place);
         String separate = layout.contents();
         String contents = separate == null ? place : fullPlace(separate);

@@ -78,8 +78,10 @@ class PlacementIT {
 
     @Test
     void aRetirementNeedsEncryptionAndAllStatesUnlessTheseAreGivenUp() throws Exception {
-        add("plain");
         add("secret", "--key", TestKeys.FILE.toString());
+        assertThat(fail("store add", "plain", dir.resolve("plain").toString())).contains("is encrypted", "--key");
+        assertThat(dir.resolve("plain")).doesNotExist();
+        add("plain", "--insecure-unencrypted");
         Files.writeString(root.resolve("first"), "first");
         succeed("run", "--once");
         assertThat(fail("store retire", "secret")).contains("is encrypted", "--insecure-unencrypted");

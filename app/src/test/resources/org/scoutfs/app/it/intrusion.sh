@@ -62,7 +62,7 @@ cp -a model mnt/tree
 archive run --once
 fails archive release --store far mnt/tree/large
 says confirm-key
-archive store add near "$top/near"
+archive store add near "$top/near" --insecure-unencrypted
 fails archive store retire near --to far
 archive store list
 says 'near  *active'

@@ -301,7 +301,8 @@ public record ArchiveSettings(
                 .filter(other -> other.id() != id && other.name().equals(name))
                 .findAny()
                 .map(other -> with(
-                        other.withName(unusedName(name + "-" + other.state().word()))))
+                        other.withName(unusedName(name + "-" + other.state().word()))
+                                .withNamesake(id)))
                 .orElse(this);
     }
 

@@ -43,11 +43,6 @@ public final class RuleBook {
         return of(volume, ArchiveSettings.read(volume), log);
     }
 
-    /** Does the same as {@link #of(Volume, AgentLog)}. */
-    public static @Nullable RuleBook of(Volume volume, Set<Long> unused, AgentLog log) throws FsException {
-        return of(volume, log);
-    }
-
     /**
      * Returns the volume's rule book, or null on a volume of format version 1, where the agent's options apply to all
      * files.

@@ -191,10 +191,8 @@ public record ArchiveBacklog(
     }
 
     private static boolean awaitsReview(Volume volume, ArchiveStore store) throws FsException {
-        Set<Long> ended = ArchiveSettings.read(volume).ids(KnownStore.State::isEnded);
         RuleBook book = RuleBook.of(
                 volume,
-                ended,
                 new AgentLog(new PrintWriter(Writer.nullWriter()), new PrintWriter(Writer.nullWriter()), false));
         return book != null && PendingReview.mayMakeDue(volume, book, store.id());
     }

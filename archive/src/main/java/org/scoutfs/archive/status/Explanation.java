@@ -83,6 +83,11 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         if (!file.rule().archives()) {
             return Plan.nothing("it is never archived, and never released");
         }
+        if (file.rule().lacksStore()) {
+            return Plan.nothing(
+                    "it is neither archived nor released, because its rule has no store in use or cannot be read",
+                    Plan.Hold.TROUBLE);
+        }
         if (file.hasWrongSum()) {
             return Plan.nothing(
                     "it does not have the SHA-256 in " + FileFacts.GIVEN_SUM + "; correct or remove that attribute");

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.movers.Job;
 import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -67,6 +68,7 @@ public final class Verifier {
     private final ArchiveStore store;
     private final StoreSet stores;
     private final Sources sources;
+    private final FileStatuses statuses;
     private final boolean needsDrives;
     private final HostClock clock;
     private final AgentLog log;
@@ -136,6 +138,7 @@ public final class Verifier {
         this.store = store;
         this.stores = context.stores();
         this.sources = staging.sources();
+        this.statuses = staging.files();
         this.clock = context.clock();
         this.log = context.log();
         this.needsDrives = store.layout().needsDrives();
@@ -671,7 +674,10 @@ public final class Verifier {
 
     /** Returns whether a rule excludes a file from this store. */
     private boolean isExcluded(long ino) throws FsException, IOException {
-        return facts(List.of(ino)).stream().anyMatch(file -> Exclusion.isMarked(file, store.id()));
+        // A new store's agent may not have marked the file yet, and a repair must not copy it meanwhile.
+        return facts(List.of(ino)).stream().anyMatch(file -> Exclusion.isMarked(file, store.id()))
+                || statuses.read(List.of(ino)).stream()
+                        .anyMatch(file -> !file.rule().includes(store.id()));
     }
 
     private void repair(long ino, VolumeFile file, VolumeFile.State state, @Nullable String record, ObjectException why)

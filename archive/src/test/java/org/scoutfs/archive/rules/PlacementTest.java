@@ -13,11 +13,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.KnownStore.State;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.format.PinLimits;
@@ -101,7 +104,7 @@ class PlacementTest {
     }
 
     @Test
-    void aRuleWithOneStoreLeftUsesItButHasNotChosenASingleCopy() throws Exception {
+    void aRuleWithOneStoreLeftUsesItButReleasesNoFileOntoIt() throws Exception {
         f.run(() -> {
             f.add(A, B, C);
             v.setRules("[[rule]];stores = ['tape', 'disk']");
@@ -109,7 +112,12 @@ class PlacementTest {
 
             Rule rule = RuleBook.of(v.volume, v.log).rules().all().getFirst();
             assertThat(rule.stores()).containsExactly(B);
-            assertThat(rule.namesOneStore()).isFalse();
+            f.change(now -> now.with(Setting.MIN_COPIES, 2L));
+            f.start();
+            long file = v.create("/file", 100);
+            v.awaitCopies(file, B);
+            assertThat(new Releaser(f.context(), _ -> false, false).release(file, 0).outcome())
+                    .isNotEqualTo(Releaser.Outcome.RELEASED);
         });
     }
 
@@ -140,7 +148,28 @@ class PlacementTest {
                     .with(new KnownStore(C, "tape", f.path(C).toString(), State.ACTIVE, false, 0, 0)));
             v.awaitCopies(fresh, C);
             v.awaitCopies(old, A, C);
+            f.change(now -> now.with(now.store(C).withName("renamed")));
+            assertThat(RuleStores.read(v.volume, ArchiveSettings.read(v.volume)).text())
+                    .contains("renamed");
             assertThat(v.lines.toString()).contains("the rules of the volume, or their stores, have changed");
+        });
+    }
+
+    @Test
+    void aRepairFillsNoNewStoreWithFilesThatTheirRuleKeepsOut() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            v.setRules(RULE);
+            f.start();
+            long file = v.create("/private/file", 100);
+            v.awaitCopies(file, A);
+            f.release(file);
+            v.stop();
+
+            f.add(B);
+            ArchiveContext context = f.context();
+            new Verifier(context, context.stores().store(B), true).verify(file);
+            assertThat(v.copies(file)).containsExactly(A);
         });
     }
 

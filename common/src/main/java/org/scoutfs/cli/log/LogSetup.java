@@ -48,6 +48,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(System.getProperty("scoutfs.log.level"), Level.INFO));
+        // The debug lines of the HTTP client have credentials and the contents of files.
+        context.getLogger("org.apache.hc").setLevel(Level.ERROR);
         add(root, "stderr", standardError(context));
         add(root, "kernel", new KernelLog());
         add(root, RecentLines.NAME, new RecentLines());

@@ -593,10 +593,10 @@ tests:
       - alertname: ScoutfsArchiveStoreExposed
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: warning, store: /tape}
+          - exp_labels: {severity: critical, store: /tape}
             exp_annotations:
               summary: "/tape: other users can read the archived files of all users"
-              description: "Give the store's directory to root with mode 700, or set that in the options of its mount or export."
+              description: "Give the store's directory to root with mode 700, or set that in the options of its mount or export. Remove a bucket's anonymous access, and repeat 'scoutfs archive store add'."
       - alertname: ScoutfsArchiveStoreExposed
         eval_time: 1m40s
       - alertname: ScoutfsArchiveFilesFail
@@ -629,7 +629,7 @@ tests:
           - exp_labels: {severity: critical, store: /tape}
             exp_annotations:
               summary: "/tape: programs get errors, since the archive does not have released contents"
-              description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'; 'scoutfs archive verify --all' finds all that are missing or damaged."
+              description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'. Then run 'scoutfs archive verify -p MOUNT --all'."
       - alertname: ScoutfsArchiveLacksContents
         eval_time: 1m40s
       - alertname: ScoutfsArchiveCopiesDamaged

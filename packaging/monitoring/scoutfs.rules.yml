@@ -381,15 +381,6 @@ groups:
           summary: "{{ $labels.store }}: the store has missed a restore, and gets no copies"
           description: "Run 'scoutfs archive adopt -p MOUNT', and restart the agents."
 
-      - alert: ScoutfsArchiveStoreExposed
-        expr: max by (store) (scoutfs_archive_trouble{trouble="exposed"}) == 1
-        for: 4s
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.store }}: other users can read the archived files of all users"
-          description: "Give the store's directory to root with mode 700, or set that in the options of its mount or export."
-
       - alert: ScoutfsArchiveUnverified
         expr: max by (store) (scoutfs_archive_trouble{trouble="unverified"}) == 1
         for: 4s
@@ -424,7 +415,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: programs get errors, since the archive does not have released contents"
-          description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'; 'scoutfs archive verify --all' finds all that are missing or damaged."
+          description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'. Then run 'scoutfs archive verify -p MOUNT --all'."
 
       - alert: ScoutfsArchiveCopiesDamaged
         expr: max by (store) (scoutfs_archive_trouble{trouble="damaged"}) == 1
@@ -451,6 +442,15 @@ groups:
         annotations:
           summary: "Volume {{ $labels.fsid }}: files have no store to go to"
           description: "Add a store with the name that their rule gives, or set the rules again."
+
+      - alert: ScoutfsArchiveStoreExposed
+        expr: max by (store) (scoutfs_archive_trouble{trouble="exposed"}) == 1
+        for: 4s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.store }}: other users can read the archived files of all users"
+          description: "Give the store's directory to root with mode 700, or set that in the options of its mount or export. Remove a bucket's anonymous access, and repeat 'scoutfs archive store add'."
 
       - alert: ScoutfsCartridgeWanted
         expr: max by (store, barcode) (scoutfs_tape_cartridge_wanted) or on (store) max by (store) (scoutfs_archive_trouble{trouble="tape"}) == 1

@@ -130,8 +130,8 @@ public enum Alert {
             Severity.CRITICAL,
             "programs get errors, since the archive does not have released contents",
             "put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store"
-                    + " add'; 'scoutfs archive verify --all' finds all that are missing or damaged",
-            "The alert ends when the contents come back, or with the next start of the agent."),
+                    + " add'. Then run 'scoutfs archive verify -p MOUNT --all'",
+            "The alert ends when the files are read, verified or removed."),
     ARCHIVE_COPIES_DAMAGED(
             Severity.CRITICAL,
             "copies in the archive are damaged",
@@ -151,6 +151,12 @@ public enum Alert {
             "{add a store with the name that their rule gives, or set the rules again}",
             "The stores of a rule are all lost, or the rules cannot be read. These files are neither archived nor"
                     + " released. 'scoutfs status' names the rule."),
+    ARCHIVE_STORE_EXPOSED(
+            Severity.CRITICAL,
+            "other users can read the archived files of all users",
+            "give the store's directory to root with mode 700, or set that in the options of its mount or export."
+                    + " Remove a bucket's anonymous access, and repeat 'scoutfs archive store add'",
+            "Agents set the mode themselves where they can; their log says why they cannot."),
     CARTRIDGE_WANTED(
             Severity.CRITICAL,
             "files wait for {a cartridge}",
@@ -349,11 +355,6 @@ public enum Alert {
             "the store has missed a restore, and gets no copies",
             "run 'scoutfs archive adopt -p MOUNT', and restart the agents",
             "Files that need a copy in this store are not released."),
-    ARCHIVE_STORE_EXPOSED(
-            Severity.WARNING,
-            "other users can read the archived files of all users",
-            "give the store's directory to root with mode 700, or set that in the options of its mount or export",
-            "Agents set the mode themselves where they can; their log says why they cannot."),
     ARCHIVE_FILES_FAIL(
             Severity.WARNING,
             "files cannot be archived",

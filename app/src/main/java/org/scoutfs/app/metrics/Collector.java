@@ -128,7 +128,9 @@ final class Collector {
     private static void add(VerifyState verification, Labels labels, Samples samples) {
         VerifyRound reading = verification.round(VerifyState.Part.READING);
         VerifyRound complete = verification.round(VerifyState.Part.READ);
-        samples.add(Metric.ARCHIVE_VERIFY_ACTIVE, labels, verification.activeSeconds());
+        if (verification.activeSeconds() != 0) {
+            samples.add(Metric.ARCHIVE_VERIFY_ACTIVE, labels, verification.activeSeconds());
+        }
         samples.add(
                 Metric.ARCHIVE_VERIFY_BYTES,
                 labels,

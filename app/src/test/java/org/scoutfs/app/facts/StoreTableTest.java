@@ -112,9 +112,9 @@ class StoreTableTest {
 
     @Test
     void showsTheProgressOfARetirement() {
-        assertThat(retiring(new StoreMarks(0, "40 %", NOW)))
+        assertThat(retiring(new StoreMarks("40 %", NOW)))
                 .contains("  old: retiring into new for 10 minutes; 40 %");
-        assertThat(retiring(new StoreMarks(0, "40 %", NOW - 300)))
+        assertThat(retiring(new StoreMarks("40 %", NOW - 300)))
                 .anyMatch(line -> line.endsWith("as of 5 minutes ago"));
         assertThat(retiring(StoreMarks.NONE)).anyMatch(line -> line.contains("retire' is not running"));
     }

@@ -53,7 +53,7 @@ class VolumeArchiveTest {
         ArchiveSettings settings = ArchiveSettings.NONE.with(RETIRING);
 
         assertAdvises(problems(settings, Map.of()), "store retire -p /mnt/a cold");
-        assertThat(problems(settings, Map.of(1L, new StoreMarks(0, "copying", 1))))
+        assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1))))
                 .isEmpty();
     }
 

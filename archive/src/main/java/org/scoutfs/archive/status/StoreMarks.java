@@ -14,21 +14,19 @@ import org.scoutfs.format.Marks;
  * What commands have noted about one store in marks of the volume's root directory, so that the status of each host can
  * show it. Nothing else depends on these marks, so a failure to write one is only logged.
  *
- * @param verifiedSeconds the Unix time at which the last {@code verify --all} began that found no damage; 0 for none
  * @param retirement what {@code retire} is doing; empty if it does not run
  * @param retirementSeconds the Unix time of that text, which outlasts a crash of the command's host
  */
-public record StoreMarks(long verifiedSeconds, String retirement, long retirementSeconds, ProtectionCheck protection) {
-    public static final StoreMarks NONE = new StoreMarks(0, "", 0);
+public record StoreMarks(String retirement, long retirementSeconds, ProtectionCheck protection) {
+    public static final StoreMarks NONE = new StoreMarks("", 0);
 
     private static final System.Logger LOG = System.getLogger(StoreMarks.class.getName());
     private static final String FAMILY = Marks.PLAIN + "store.";
-    private static final String VERIFIED = ".verified";
     private static final String RETIRING = ".retiring";
     private static final String VERSIONS = ".versions";
 
-    public StoreMarks(long verifiedSeconds, String retirement, long retirementSeconds) {
-        this(verifiedSeconds, retirement, retirementSeconds, ProtectionCheck.NONE);
+    public StoreMarks(String retirement, long retirementSeconds) {
+        this(retirement, retirementSeconds, ProtectionCheck.NONE);
     }
 
     /** Returns the marks of each of these stores, by its id. */
@@ -37,11 +35,9 @@ public record StoreMarks(long verifiedSeconds, String retirement, long retiremen
         Map<Long, StoreMarks> found = new HashMap<>();
         for (long store : stores) {
             String[] words = marks.getOrDefault(name(store, RETIRING), "").split(" ", 2);
-            long verified = seconds(marks.getOrDefault(name(store, VERIFIED), ""));
             found.put(
                     store,
                     new StoreMarks(
-                            verified,
                             words.length == 2 ? words[1] : "",
                             seconds(words[0]),
                             ProtectionCheck.parse(marks.getOrDefault(name(store, VERSIONS), ""))));
@@ -51,10 +47,6 @@ public record StoreMarks(long verifiedSeconds, String retirement, long retiremen
 
     static void setProtection(Volume volume, long store, String text) {
         set(volume, name(store, VERSIONS), text);
-    }
-
-    public static void setVerified(Volume volume, long store, long seconds) {
-        set(volume, name(store, VERIFIED), Long.toString(seconds));
     }
 
     /** Notes what {@code retire} is doing. The mount removes the mark when the calling thread ends. */

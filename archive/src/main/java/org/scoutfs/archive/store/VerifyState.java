@@ -35,7 +35,7 @@ public record VerifyState(
     /** How long verification may be idle before that is reported. Its timer normally runs it each day. */
     private static final long MAX_IDLE_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
-    /** The limit for a store that is only verified by hand. It equals that of the packaged timer. */
+    /** How long a store without a limit of its own may go without any verification. */
     private static final long DEFAULT_MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(365);
 
     /** The kinds of rounds whose progress is saved. */
@@ -96,15 +96,13 @@ public record VerifyState(
     }
 
     /**
-     * Returns a phrase that says why an administrator has to act; empty if verification keeps up, or scheduled runs
-     * have no limit.
+     * Returns a phrase that says why an administrator has to act; empty if verification keeps up.
      */
     public String problem(long nowSeconds) {
         long age = nowSeconds - oldestSeconds();
         if (maxAgeSeconds == 0) {
-            return activeSeconds == 0 && round(Part.READ) != null && age > DEFAULT_MAX_AGE_SECONDS
-                    ? "the last 'scoutfs archive verify --all' began " + Amounts.longDuration(age) + " ago"
-                    : "";
+            long idle = Math.min(age, nowSeconds - activeSeconds);
+            return idle > DEFAULT_MAX_AGE_SECONDS ? "it has not run for " + Amounts.longDuration(idle) : "";
         }
         if (nowSeconds - activeSeconds > MAX_IDLE_SECONDS) {
             return "it has not run for " + Amounts.longDuration(nowSeconds - activeSeconds);

@@ -422,7 +422,7 @@ class ScheduledVerificationTest {
             VerifyRound byHand = round(Part.READ);
             assertThat(byHand.counts().copies()).isEqualTo(3);
             assertThat(problem(byHand.beganSeconds() + 364 * DAY)).isEmpty();
-            assertThat(problem(byHand.beganSeconds() + 366 * DAY)).contains("verify --all' began");
+            assertThat(problem(byHand.beganSeconds() + 366 * DAY)).contains("has not run for");
 
             // A timer that is enabled later keeps that round, and from then on it must not stop.
             assertThat(run(new ScheduledVerification.Options(1, 0, 100_000 * DAY, false, false)))

@@ -27,7 +27,9 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.cli.command.Advice;
 import org.scoutfs.cli.command.CommandWithHelp;
 import org.scoutfs.cli.command.Failures;
+import org.scoutfs.cli.command.ShownWriter;
 import org.scoutfs.cli.progress.ProgressOption;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
@@ -151,7 +153,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
             err().println("rules: the volume has none; the options of the agent apply to all files");
         }
         remarkOnOutdatedPatterns(rules);
-        out().print(text);
+        ShownWriter.exact(out()).print(text);
         out().flush();
     }
 
@@ -229,15 +231,18 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
 
     private static String read(String name) throws FsException {
         try (InputStream in = name.equals("-") ? System.in : Files.newInputStream(NameText.path(name))) {
-            byte[] bytes = in.readNBytes(2 * StoredRules.MAX_BYTES + 3);
+            // UTF-16 takes two bytes for a character, and CR LF two characters for a newline.
+            byte[] bytes = LimitedInput.read(in, name, 2 * StoredRules.MAX_BYTES + 2);
             String text = PastedText.decode(bytes).replace("\r\n", "\n");
-            if (bytes.length > 2 * StoredRules.MAX_BYTES + 2 || NameText.encode(text).length > StoredRules.MAX_BYTES) {
-                throw new FsException(
-                        Errno.E2BIG,
-                        name + " has more than " + StoredRules.MAX_BYTES / 1024 + " KiB",
-                        new Advice("shorten it, for example by matching many directories with one *"));
+            if (NameText.encode(text).length > StoredRules.MAX_BYTES) {
+                throw new LimitedInput.TooLongException(name, StoredRules.MAX_BYTES);
             }
             return text;
+        } catch (LimitedInput.TooLongException e) {
+            throw new FsException(
+                    Errno.E2BIG,
+                    name + " has more than " + StoredRules.MAX_BYTES / 1024 + " KiB",
+                    new Advice("shorten it, for example by matching many directories with one *"));
         } catch (IOException e) {
             throw new FsException(
                     Failures.errno(e), "cannot read " + name + ": " + Failures.text(Failures.errno(e)), e);

@@ -82,7 +82,8 @@ final class RulesDryRun {
                 .filter(effect -> preview.of(effect).files() > 0)
                 .toList();
         if (effects.isEmpty()) {
-            out.println("\nno file changes its rule");
+            out.println();
+            out.println("no file changes its rule");
         } else {
             printTable(
                     "FILES THAT",

@@ -33,6 +33,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -198,7 +199,7 @@ final class UndeleteCommand extends RestoringCommand {
             HistoryQuestions agent, Found found, UserPath path, Path target, AgentQuestions questions, HostClock clock)
             throws FsException {
         long seconds = found.state().unixSeconds();
-        show(NamedValues.shownAs("'" + path + "' as of " + LogRow.time(seconds) + "\n")
+        show(NamedValues.shownAs(ShownText.of("'" + path + "' as of " + LogRow.time(seconds)) + "\n")
                 .text("path", path.toString())
                 .signed("time", seconds));
         boolean directory =

@@ -26,6 +26,7 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.cli.output.NamedValues;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
@@ -162,7 +163,7 @@ final class VerifyReport {
                         + (when.comparedSeconds() > when.readSeconds()
                                 ? "; cold, checksum compared " + text(when.comparedSeconds())
                                 : "");
-        return NamedValues.shownAs(NameText.of(path) + ": " + store.location() + ": " + text + "\n")
+        return NamedValues.shownAs(ShownText.of(NameText.of(path) + ": " + store.location() + ": " + text) + "\n")
                 .text("path", NameText.of(path))
                 .text("store", store.location())
                 .flag("copy", record != null)

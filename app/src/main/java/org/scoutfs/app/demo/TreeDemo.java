@@ -102,10 +102,9 @@ final class TreeDemo extends Demo implements Report {
         }
         double seconds = seconds(start);
         if (!failures.isEmpty()) {
-            throw new FsException(
-                    Errno.EIO,
-                    String.join("\n", failures) + "\n" + problem + NameText.of(source) + "; the volume is left in "
-                            + NameText.of(files.directory()));
+            List<String> lines = new ArrayList<>(failures);
+            lines.add(problem + NameText.of(source) + "; the volume is left in " + NameText.of(files.directory()));
+            throw Failures.ofLines(Errno.EIO, lines, null);
         }
         if (stopped) {
             throw new FsException(Errno.EINTR, "interrupted");

@@ -1,5 +1,7 @@
 package org.scoutfs.app.metrics;
 
+import org.scoutfs.libc.ShownText;
+
 /** The labels of a sample as both formats write them, without braces. Values are users' text, with any bytes. */
 record Labels(String text) {
     static final Labels NONE = new Labels("");
@@ -9,7 +11,7 @@ record Labels(String text) {
         return new Labels((text.isEmpty() ? "" : text + ",") + name + "=\"" + escaped(value) + "\"");
     }
 
-    /** Prometheus refuses a text with one byte that is not UTF-8: such a byte is written as {@code \xff}. */
+    /** Prometheus refuses a text with one byte that is not UTF-8, so what cannot be seen is spelled out. */
     private static String escaped(String value) {
         StringBuilder to = new StringBuilder();
         value.codePoints().forEach(c -> {
@@ -17,13 +19,7 @@ record Labels(String text) {
                 case '\\' -> to.append("\\\\");
                 case '"' -> to.append("\\\"");
                 case '\n' -> to.append("\\n");
-                default -> {
-                    if (Character.getType(c) == Character.SURROGATE) {
-                        to.append("\\\\x%02x".formatted(c & 0xff));
-                    } else {
-                        to.appendCodePoint(c);
-                    }
-                }
+                default -> to.append(ShownText.of(Character.toString(c)).replace("\\", "\\\\"));
             }
         });
         return to.toString();

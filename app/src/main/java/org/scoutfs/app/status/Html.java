@@ -1,5 +1,7 @@
 package org.scoutfs.app.status;
 
+import org.scoutfs.libc.ShownText;
+
 /**
  * Puts a page together. Texts go in through the places of a markup, and nothing is left of them that a browser takes
  * for a part of the page; the markup is always a literal of this program.
@@ -29,20 +31,14 @@ final class Html {
     /** Control characters, and bytes that are no part of UTF-8, are shown as {@code \xNN}: a page may not have them. */
     private static String escaped(String text) {
         StringBuilder to = new StringBuilder(text.length() + 16);
-        text.codePoints().forEach(c -> {
+        ShownText.of(text).codePoints().forEach(c -> {
             switch (c) {
                 case '&' -> to.append("&amp;");
                 case '<' -> to.append("&lt;");
                 case '>' -> to.append("&gt;");
                 case '"' -> to.append("&quot;");
                 case '\'' -> to.append("&#39;");
-                default -> {
-                    if (Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE) {
-                        to.append("\\x%02x".formatted(c & 0xff));
-                    } else {
-                        to.appendCodePoint(c);
-                    }
-                }
+                default -> to.appendCodePoint(c);
             }
         });
         return to.toString();

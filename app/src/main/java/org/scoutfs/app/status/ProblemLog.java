@@ -53,7 +53,7 @@ final class ProblemLog {
     }
 
     private void print(String line) {
-        to.println(TIME.format(LocalDateTime.now(ZoneId.systemDefault())) + line.replace('\n', ' '));
+        to.println(TIME.format(LocalDateTime.now(ZoneId.systemDefault())) + line);
         to.flush();
     }
 }

@@ -112,9 +112,8 @@ public record VolumeState(
             throw failures.getFirst();
         }
         if (!failures.isEmpty()) {
-            throw new FsException(
-                    failures.getFirst().errno(),
-                    failures.stream().map(Failures::line).collect(Collectors.joining("\n")));
+            throw Failures.ofLines(
+                    failures.getFirst().errno(), failures.stream().map(Failures::line).toList(), null);
         }
     }
 

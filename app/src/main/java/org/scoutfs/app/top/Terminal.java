@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.cli.command.ShownWriter;
 import org.scoutfs.cli.system.ProcessText;
 import org.scoutfs.cli.system.Signals;
 import org.scoutfs.libc.CFunction;
@@ -46,7 +47,7 @@ final class Terminal implements AutoCloseable {
     private boolean closed;
 
     private Terminal(PrintWriter out) {
-        this.out = out;
+        this.out = ShownWriter.exact(out);
     }
 
     /** Null if standard output is none, or one that cannot place a cursor. */

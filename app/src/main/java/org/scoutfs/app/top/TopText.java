@@ -171,7 +171,8 @@ final class TopText {
         List<String> rows = new ArrayList<>();
         for (Problem problem : problems) {
             String mark = problem.urgent() ? "! " : "- ";
-            rows.add(mark + named(ShownText.of(problem.where()), ": " + problem.what(), width - mark.length()));
+            String what = ": " + ShownText.of(problem.what());
+            rows.add(mark + named(ShownText.of(problem.where()), what, width - mark.length()));
             rows.add("    " + problem.advice());
         }
         return rows;

@@ -73,7 +73,7 @@ class StatusSiteTest {
         assertThat(answer)
                 .startsWith("HTTP/1.1 200 ")
                 .contains(
-                        "<bdi>/mnt/&lt;script&gt;document.title=&#39;taken&#39;&lt;/script&gt;&quot;&amp;&#39;\u202e</bdi>")
+                        "<bdi>/mnt/&lt;script&gt;document.title=&#39;taken&#39;&lt;/script&gt;&quot;&amp;&#39;\\u{202e}</bdi>")
                 .contains("no leader: changes, syncs and new mounts wait", "What to do:")
                 .doesNotContain("<script>document")
                 .containsIgnoringCase("Content-Security-Policy: default-src 'none'")

@@ -1,13 +1,13 @@
 package org.scoutfs.archive.age;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
@@ -78,20 +78,18 @@ public record Keyring(Path path) {
                             + " of processes");
         }
         byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+        try {
+            bytes = LimitedInput.read(file, MAX_FILE_BYTES);
         } catch (IOException e) {
             // To callers, a NoSuchFileException would mean that an object of the store is missing.
             throw new IOException("cannot read the key file: " + Reason.of(e), e);
         }
-        List<AgeKey> keys = bytes.length > MAX_FILE_BYTES
-                ? List.of()
-                : PastedText.decode(bytes)
-                        .lines()
-                        .map(PastedText::strip)
-                        .map(AgeKey::parse)
-                        .filter(Objects::nonNull)
-                        .toList();
+        List<AgeKey> keys = PastedText.decode(bytes)
+                .lines()
+                .map(PastedText::strip)
+                .map(AgeKey::parse)
+                .filter(Objects::nonNull)
+                .toList();
         if (keys.isEmpty()) {
             throw new IOException(NameText.of(file) + " " + whyNoKey(PastedText.decode(bytes)));
         }

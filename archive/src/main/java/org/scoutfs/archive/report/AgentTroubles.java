@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import org.scoutfs.error.Counted;
+import org.scoutfs.libc.ShownText;
 
 /**
  * The files and stores that currently keep an agent from its work, each with its reason, as {@code status} shows them.
@@ -43,7 +44,7 @@ public final class AgentTroubles {
 
     private static void put(Map<Long, String> files, long ino, String what) {
         if (files.size() < FILES_MAX || files.containsKey(ino)) {
-            files.put(ino, oneLine(what));
+            files.put(ino, ShownText.of(what));
         }
     }
 
@@ -53,7 +54,7 @@ public final class AgentTroubles {
      * @param task the name of the task that has failed
      */
     public synchronized void reportStoreFailure(long store, String task, String why) {
-        stores.computeIfAbsent(store, _ -> new LinkedHashMap<>()).put(task, oneLine(why));
+        stores.computeIfAbsent(store, _ -> new LinkedHashMap<>()).put(task, ShownText.of(why));
     }
 
     public synchronized void clearStoreFailure(long store, String task) {
@@ -68,10 +69,6 @@ public final class AgentTroubles {
         return stores.getOrDefault(store, Map.of()).values().stream()
                 .findFirst()
                 .orElse("");
-    }
-
-    private static String oneLine(String text) {
-        return text.replace('\n', ' ').replace('\r', ' ');
     }
 
     public synchronized void clear(ArchiveTrouble trouble, long ino) {

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.libc.NameText;
 
 /**
  * Reads the environment variables that the service {@code scoutfs-archive@} gives its agent, so that root's commands
  * find the agent's credentials. They come from {@code archive.conf} and from {@code archive-INSTANCE.conf}, which
- * overrides it. A file that cannot be read counts as empty.
+ * overrides it. A file that cannot be read counts as empty, and one that is too long is an error.
  */
 public final class AgentVariables {
     public static final Path DIRECTORY = Path.of("/etc/scoutfs");
@@ -31,7 +32,8 @@ public final class AgentVariables {
      * @param mountPoint an absolute path; null if it is not known
      */
     public static Map<String, String> read(
-            Path directory, @Nullable String mountPoint, Predicate<Map<String, String>> hasCredentials) {
+            Path directory, @Nullable String mountPoint, Predicate<Map<String, String>> hasCredentials)
+            throws IOException {
         Map<String, String> variables = new HashMap<>(read(directory.resolve("archive.conf")));
         if (mountPoint != null) {
             variables.putAll(read(directory.resolve("archive-" + instance(mountPoint) + ".conf")));
@@ -47,9 +49,13 @@ public final class AgentVariables {
         return variables;
     }
 
-    private static Map<String, String> read(Path file) {
+    private static Map<String, String> read(Path file) throws IOException {
         try {
-            return Files.isRegularFile(file) ? EnvironmentFile.parse(Files.readAllBytes(file)) : Map.of();
+            return Files.isRegularFile(file)
+                    ? EnvironmentFile.parse(LimitedInput.read(file, LimitedInput.SETTINGS_BYTES))
+                    : Map.of();
+        } catch (LimitedInput.TooLongException e) {
+            throw e;
         } catch (IOException e) {
             return Map.of();
         }

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ class AgentVariablesTest {
         Files.writeString(dir.resolve(file), text);
     }
 
-    private Map<String, String> read(String mountPoint) {
+    private Map<String, String> read(String mountPoint) throws IOException {
         return AgentVariables.read(dir, mountPoint, variables -> variables.containsKey("KEY"));
     }
 
@@ -78,6 +79,12 @@ class AgentVariablesTest {
         assertThat(read("/b")).isEqualTo(Map.of("A", "1"));
         write("archive-b.conf", "KEY=b");
         assertThat(read(null)).isEqualTo(Map.of("A", "1"));
+    }
+
+    @Test
+    void aHugeFileIsRefused() throws IOException {
+        write("archive.conf", "#".repeat(5 << 20));
+        assertThatThrownBy(() -> read("/mnt")).hasMessageContaining("archive.conf has more than the limit of 4 MiB");
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.AgentVariables;
 import org.scoutfs.archive.storage.RetriedRequests;
 import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.libc.NameText;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
@@ -36,7 +37,6 @@ record S3Environment(Variables variables, Variables ofAgent, Path home, Role rol
             "AWS_SECRET_ACCESS_KEY",
             "AWS_SESSION_TOKEN",
             "AWS_PROFILE",
-            "AWS_SHARED_CREDENTIALS_FILE",
             "AWS_WEB_IDENTITY_TOKEN_FILE",
             "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
             "AWS_CONTAINER_CREDENTIALS_FULL_URI");
@@ -65,14 +65,14 @@ record S3Environment(Variables variables, Variables ofAgent, Path home, Role rol
      *
      * @param mountPoint as given to {@link S3Options#forMount}; null if it is not known
      */
-    static S3Environment ofProcess(@Nullable String mountPoint) {
+    static S3Environment ofProcess(@Nullable String mountPoint) throws IOException {
         Path home = Path.of(System.getProperty("user.home"));
         return new S3Environment(ProcessText::environment, home, new MachineRole(), RetriedRequests.TIMEOUT)
                 .withAgentVariables(AgentVariables.DIRECTORY, mountPoint);
     }
 
     /** Adds the variables of the agent's service, unless the process has credentials of its own. */
-    S3Environment withAgentVariables(Path directory, @Nullable String mountPoint) {
+    S3Environment withAgentVariables(Path directory, @Nullable String mountPoint) throws IOException {
         if (hasCredentials(variables)) {
             return this;
         }
@@ -81,7 +81,10 @@ record S3Environment(Variables variables, Variables ofAgent, Path home, Role rol
     }
 
     private static boolean hasCredentials(Variables variables) {
-        return first(variables, CREDENTIALS) != null;
+        // Some sites point this variable to /dev/null, or to a file that most users do not have.
+        String file = variables.get("AWS_SHARED_CREDENTIALS_FILE");
+        return first(variables, CREDENTIALS) != null
+                || file != null && NameText.path(file).toFile().length() > 0;
     }
 
     private static final class MachineRole implements Role {

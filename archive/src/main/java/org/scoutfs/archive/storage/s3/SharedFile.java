@@ -4,12 +4,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.scoutfs.cli.value.LimitedInput;
 import org.scoutfs.cli.value.PastedText;
 import org.scoutfs.libc.NameText;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -26,7 +26,7 @@ final class SharedFile {
 
     static ProfileFile read(Path file, ProfileFile.Type type) throws IOException {
         try {
-            String text = PastedText.decode(Files.readAllBytes(file))
+            String text = PastedText.decode(LimitedInput.read(file, LimitedInput.SETTINGS_BYTES))
                     .lines()
                     .map(SharedFile::clean)
                     .collect(Collectors.joining("\n"));

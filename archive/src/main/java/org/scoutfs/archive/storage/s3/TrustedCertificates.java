@@ -1,8 +1,7 @@
 package org.scoutfs.archive.storage.s3;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -16,6 +15,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.cli.value.LimitedInput;
 
 /** The certificates that are trusted to sign those of servers: the JDK's well-known ones, and a site's own. */
 final class TrustedCertificates {
@@ -29,9 +29,8 @@ final class TrustedCertificates {
     static TrustManager[] with(Path bundle) throws IOException {
         try {
             List<Certificate> all = new ArrayList<>(wellKnown());
-            try (InputStream input = Files.newInputStream(bundle)) {
-                all.addAll(CertificateFactory.getInstance("X.509").generateCertificates(input));
-            }
+            byte[] pem = LimitedInput.read(bundle, LimitedInput.SETTINGS_BYTES);
+            all.addAll(CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem)));
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (Certificate certificate : all) {

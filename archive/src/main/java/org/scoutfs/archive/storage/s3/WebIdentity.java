@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +13,8 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.cli.value.LimitedInput;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -96,12 +97,15 @@ final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
             throw new Failure("no role is named", null);
         }
         try {
+            byte[] token = LimitedInput.read(Path.of(file), LimitedInput.SETTINGS_BYTES);
             return "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&DurationSeconds=" + SESSION_SECONDS
                     + field("RoleArn", role)
                     + field(
                             "RoleSessionName",
                             Objects.requireNonNullElse(environment.first("AWS_ROLE_SESSION_NAME"), "scoutfs"))
-                    + field("WebIdentityToken", Files.readString(Path.of(file)).strip());
+                    + field("WebIdentityToken", new String(token, StandardCharsets.UTF_8).strip());
+        } catch (LimitedInput.TooLongException e) {
+            throw new Failure(Reason.of(e), null);
         } catch (IOException e) {
             throw new Failure("cannot read " + file, null);
         }

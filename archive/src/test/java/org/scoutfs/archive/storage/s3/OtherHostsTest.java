@@ -39,7 +39,7 @@ class OtherHostsTest {
         }
     }
 
-    private S3Environment environment(Map<String, String> variables) {
+    private S3Environment environment(Map<String, String> variables) throws IOException {
         return new S3Environment(variables::get, dir, new Role(), Duration.ofSeconds(1))
                 .withAgentVariables(dir, "/mnt/a");
     }
@@ -52,7 +52,7 @@ class OtherHostsTest {
         return FullPlace.of(place, options(words), environment(variables));
     }
 
-    private S3Settings settings(String place, Map<String, String> variables, String... words) {
+    private S3Settings settings(String place, Map<String, String> variables, String... words) throws IOException {
         return S3Settings.of(S3Name.parse(place), options(words), environment(variables));
     }
 
@@ -77,6 +77,13 @@ class OtherHostsTest {
     private void write(String file, String text) throws IOException {
         Files.createDirectories(dir.resolve(file).getParent());
         Files.writeString(dir.resolve(file), text);
+    }
+
+    @Test
+    void anEmptyCredentialsFileDoesNotHideTheKeysOfTheAgent() throws IOException {
+        write("archive.conf", "AWS_ACCESS_KEY_ID=agent\nAWS_SECRET_ACCESS_KEY=hush");
+        assertThat(key(PLACE, Map.of("AWS_SHARED_CREDENTIALS_FILE", "/dev/null")))
+                .isEqualTo("agent");
     }
 
     @Test

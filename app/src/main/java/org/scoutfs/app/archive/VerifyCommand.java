@@ -85,7 +85,7 @@ public final class VerifyCommand extends FilesCommand {
             paramLabel = "TIME",
             converter = Seconds.class,
             description = "With --budget, make 'scoutfs status' warn from now on if a copy goes unverified for this"
-                    + " long, or if there is no run for a week. 0 turns the warnings off.")
+                    + " long, or if there is no run for a week. With 0, it warns only after a year without a run.")
     private @Nullable Long maxAge;
 
     @Option(

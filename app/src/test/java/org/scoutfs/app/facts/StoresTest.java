@@ -21,6 +21,9 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
+import org.scoutfs.archive.status.ProtectionCheck;
+import org.scoutfs.archive.status.StoreMarks;
+import org.scoutfs.archive.storage.KeptVersions.Protection;
 import org.scoutfs.cli.mounts.MountFacts;
 import org.scoutfs.cli.mounts.MountFiles;
 import org.scoutfs.cli.mounts.Stall;
@@ -47,6 +50,7 @@ class StoresTest {
         volatile ArchiveSettings settings = ArchiveSettings.NONE
                 .with(TestFacts.active(1, "one", "s3://tape/one?region=there"))
                 .with(TestFacts.active(2, "two", "no-such-directory"));
+        volatile Map<Long, StoreMarks> marks = Map.of();
         long startTimeoutMs = MINUTE_MS;
         volatile Step beforeList = () -> {};
         volatile Step beforeBacklog = () -> {};
@@ -82,7 +86,7 @@ class StoresTest {
 
         @Override
         VolumeArchive archive(String mountPoint) {
-            return new VolumeArchive(mountPoint, settings, Roster.EMPTY, Map.of());
+            return new VolumeArchive(mountPoint, settings, Roster.EMPTY, marks);
         }
 
         @Override
@@ -104,6 +108,17 @@ class StoresTest {
     @AfterEach
     void endPolls() {
         store.sound.complete(true);
+    }
+
+    @Test
+    void aBucketThatAnswersWithoutKeysIsUrgent() throws InterruptedException {
+        ProtectionCheck open =
+                new ProtectionCheck(1, Protection.UNKNOWN, Protection.UNKNOWN, ProtectionCheck.Access.PUBLIC);
+        store.settings = ArchiveSettings.NONE.with(TestFacts.active(0, "one", "s3://tape/one"));
+        store.marks = Map.of(0L, new StoreMarks("", 0, open));
+
+        assertThat(new Stores(List.of(), MINUTE_MS, 0, 0, store).read(VOLUME).problems(List.of(), List.of(), 0))
+                .anyMatch(problem -> problem.urgent() && problem.what().endsWith("answers without keys"));
     }
 
     /** A request to such a volume could keep the command from ending. */

@@ -27,7 +27,7 @@ class ArchiveSummaryTest {
         return new StoreFacts(
                 place,
                 new ArchiveProgress(7, ArchiveProgress.Agent.RUNNING, troubles),
-                new ArchiveBacklog(7, files, files << 20, DiskOnly.of(files << 20), files == 0 ? 0 : NOW - 300, more),
+                new ArchiveBacklog(7, files, files << 20, DiskOnly.NONE, files == 0 ? 0 : NOW - 300, more),
                 DISK);
     }
 
@@ -51,7 +51,7 @@ class ArchiveSummaryTest {
                 .contains("/far: the oldest file that it lacks was changed 5 minutes ago\n")
                 .endsWith("""
                     space     the data device is 42 % full
-                    contents  0 B on disk only, 5.0 GiB archived; what is offline is not counted
+                    contents  about 0 B on disk only, about 5.0 GiB archived; what is offline is not counted
                     rates     archiving 0 B/s, staging 0 B/s
                     waiting   no program of this host waits for a file
                     """);

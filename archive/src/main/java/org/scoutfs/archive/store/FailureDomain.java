@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.scoutfs.fuse.mount.MountTable;
+import org.scoutfs.cli.mounts.LocalMounts;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -37,7 +37,7 @@ public record FailureDomain(String name) {
         }
         try {
             Path path = NameText.path(place);
-            MountTable.Entry mount = MountTable.read().around(path);
+            LocalMounts.FileSystem mount = LocalMounts.around(path);
             if (mount == null) {
                 return UNKNOWN;
             }

@@ -50,6 +50,15 @@ public final class LocalMounts {
         return top != null && isOurs(top) ? top : null;
     }
 
+    /** A mounted file system of any kind, with its device number as {@code MAJOR:MINOR}. */
+    public record FileSystem(String type, String device) {}
+
+    /** Returns the file system of an absolute path without symbolic links; null if the mount table has none. */
+    public static @Nullable FileSystem around(Path path) throws IOException {
+        MountTable.Entry mount = MountTable.read().around(path);
+        return mount == null ? null : new FileSystem(mount.type(), mount.device());
+    }
+
     /** Whether it is a place of a volume; control directories are none. */
     public static boolean isOurs(MountTable.Entry entry) {
         return (entry.type().equals("fuse.scoutfs") || entry.type().equals("fuseblk.scoutfs"))

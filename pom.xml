@@ -89,7 +89,7 @@
 
         <!-- What every JVM that runs our tests is given. Huge pages, here and for the compiler: where page faults are expensive, as in many virtual
              machines, a quarter of the time goes into them. -->
-        <test.jvm>-Xmx3g -XX:+UseSerialGC -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -Djunit.jupiter.extensions.autodetection.enabled=true -Dslf4j.internal.verbosity=ERROR</test.jvm>
+        <test.jvm>-Xmx3g -XX:+UseSerialGC -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -Djunit.jupiter.extensions.autodetection.enabled=true -Dslf4j.internal.verbosity=ERROR -Djava.io.tmpdir=/var/tmp</test.jvm>
         <!-- Integration tests and the daemons that they start live for seconds, so the second compiler costs more than it gives.
              Empty for long runs: -Dtest.short-lived= -->
         <test.short-lived>-XX:TieredStopAtLevel=1</test.short-lived>

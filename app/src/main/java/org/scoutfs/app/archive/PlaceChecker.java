@@ -3,8 +3,6 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -51,28 +49,6 @@ record PlaceChecker(ArchiveSettings settings, StorageOptions buckets, Host host)
                     place + " is on a file system in memory, so a store there would be gone after the next boot",
                     new Advice("name a directory on a disk or a file server, or a bucket"));
         }
-    }
-
-    /** Returns warnings if the contents in a place would share their disks with the system or with another store. */
-    List<String> warnings(String place) throws IOException {
-        List<String> warnings = new ArrayList<>();
-        if (Storages.isRemote(place)) {
-            return warnings;
-        }
-        String real = withoutLinks(place);
-        if (onOneFileSystem(real, "/")) {
-            warnings.add("warning: " + place
-                    + " is on the root file system, so released files depend on the system disk of this host."
-                    + " If another file system should be mounted there, retire this store before you mount it");
-        }
-        for (KnownStore other : settings.stores()) {
-            if (other.state().isUsable() && !Storages.isRemote(other.place()) && onOneFileSystem(real, other.place())) {
-                warnings.add("warning: " + place + " is on the same file system as the store " + other.shown()
-                        + ", so one failure can destroy both");
-                break;
-            }
-        }
-        return warnings;
     }
 
     /**

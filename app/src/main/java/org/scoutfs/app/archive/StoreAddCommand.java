@@ -181,9 +181,6 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             places.requireSuitable(contents);
         }
         layout.make(place, key, buckets, stores.volume(), places.host(), log);
-        if (!layout.isTape()) {
-            places.warnings(contents).forEach(log::problem);
-        }
     }
 
     private String fullPlace(String place) throws FsException {

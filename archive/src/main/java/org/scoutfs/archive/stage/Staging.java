@@ -208,10 +208,11 @@ public final class Staging {
                 + " --repair' replaces it: " + Reason.of(damage));
     }
 
-    /** Notes from which copies files are staged. With one store, that makes no difference to their next release. */
+    /** Notes from which copies files are staged. With one store, that matters to their next release only on tape. */
     void markRecalled(List<Copy> sources) throws FsException {
         if (stores().all().size() + stores().missing().size() > 1
-                || stores().settings().stores().size() > 1) {
+                || stores().settings().stores().size() > 1
+                || sources.stream().anyMatch(copy -> copy.store().layout().needsDrives())) {
             change(sources.stream().map(RecallMark::of).toList());
         }
     }

@@ -293,7 +293,7 @@ public enum Alert {
             "some released files have no copy in this store yet",
             "keep the other stores until this warning has ended, because the agent copies the files from them."
                     + " 'scoutfs archive status -p MOUNT' shows what is left",
-            "This is normal while a new store is filled. If more than 200 files are left, a sample of them decides."
+            "This is normal while a new store is filled. If more than 1,000 files are left, a sample of them decides."
                     + " The alert needs format version 2."),
     ARCHIVE_STORE_DOWN(
             Severity.WARNING,

@@ -59,7 +59,8 @@ final class ListedFiles {
         try {
             IoctlFile pinned = IoctlFile.open(NameText.of(reached), OpenFlags.O_PATH | OpenFlags.O_NOFOLLOW);
             try {
-                walk.enter(new Directory(path, pinned, Files.newDirectoryStream(pinned.inProc().toPath())));
+                walk.enter(new Directory(
+                        path, pinned, Files.newDirectoryStream(pinned.inProc().toPath())));
             } catch (IOException e) {
                 pinned.close();
                 throw e;

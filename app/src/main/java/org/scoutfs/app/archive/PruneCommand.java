@@ -159,8 +159,8 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
                     continue;
                 }
                 try {
-                    Prune.Result result = run(
-                            new Prune(opened.volume(), store, own, host, opened.log(), options, Inventory.MEMORY_BYTES));
+                    Prune.Result result = run(new Prune(
+                            opened.volume(), store, own, host, opened.log(), options, Inventory.MEMORY_BYTES));
                     opened.log().plain((stores.size() == 1 ? "" : store.location() + ": ") + result.summary(dryRun));
                     problems += result.problems();
                 } catch (IOException e) {

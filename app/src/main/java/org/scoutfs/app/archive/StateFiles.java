@@ -133,7 +133,8 @@ final class StateFiles implements EarlierFiles {
                 for (Entry entry : batch) {
                     long ino = plan.ino(directory, entry);
                     Choice file = isDirectory(entry) ? null : plan.file(ino);
-                    if (file != null && wanted.test(entry.name(), file.inode().item().size())) {
+                    if (file != null
+                            && wanted.test(entry.name(), file.inode().item().size())) {
                         chosen.put(ino, file);
                     }
                 }

@@ -119,7 +119,9 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
             throws FsException {
         KnownStore known = Objects.requireNonNull(opened.settings().store(heir.id()));
         List<String> widened = rules.leavingOut(known, retiring);
-        if (to == null && !widened.isEmpty() && !rules.isNew(known, host.clock().wallTime().seconds())) {
+        if (to == null
+                && !widened.isEmpty()
+                && !rules.isNew(known, host.clock().wallTime().seconds())) {
             throw new FsException(
                     Errno.EINVAL,
                     "the rule '" + widened.getFirst() + "' names " + retiring.name() + " and leaves out " + known.name()

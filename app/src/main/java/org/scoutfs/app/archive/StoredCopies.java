@@ -28,7 +28,8 @@ public final class StoredCopies {
      * @param path any path on the volume
      * @return null if that has worked; else why not, with what each store has said
      */
-    public static @Nullable String whyTooFew(String path, ArchiveSettings settings, FileStatus file) throws FsException {
+    public static @Nullable String whyTooFew(String path, ArchiveSettings settings, FileStatus file)
+            throws FsException {
         List<String> reasons = new ArrayList<>();
         try (Host host = Host.system();
                 StoreSet stores = VolumeStores.open(path, host, settings, VolumeStores.OPEN_NANOS)) {

@@ -119,8 +119,8 @@ public final class StoresOrVolume {
         for (String place : places) {
             try {
                 opened.add(stores.storage(place, host));
-                ArchiveStore store = ArchiveStore.openControl(
-                        opened.getLast(), host.random().nextLong());
+                ArchiveStore store =
+                        ArchiveStore.openControl(opened.getLast(), host.random().nextLong());
                 settings.requireKeyOf(store);
                 catalogs.add(store);
             } catch (IOException e) {

@@ -232,8 +232,8 @@ final class UndeleteCommand extends RestoringCommand {
 
     /**
      * Points out files that were removed from a directory before the restored state. After {@code rm dir/*}, or an
-     * {@code rm -r} that took several states, the directory's last state lacks them. It is a failure if they
-     * went shortly before that state, because the user then gets only a part of what was removed.
+     * {@code rm -r} that took several states, the directory's last state lacks them. It is a failure if they went
+     * shortly before that state, because the user then gets only a part of what was removed.
      */
     private void reportEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
         LongSummaryStatistics times = new LongSummaryStatistics();

@@ -173,8 +173,7 @@ final class RestoredTree implements AutoCloseable {
     }
 
     /** Restores a file, or enters a directory into the walk. */
-    private void restoreOne(DepthFirstWalk walk, Directory dir, byte[] name, long ino)
-            throws FsException, IOException {
+    private void restoreOne(DepthFirstWalk walk, Directory dir, byte[] name, long ino) throws FsException, IOException {
         EarlierFiles.Inode inode = files.inode(ino);
         if (inode == null) {
             throw new FsException(Errno.ENOENT, "the catalog does not know it");
@@ -299,8 +298,7 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    private void directory(DepthFirstWalk walk, Directory parent, Item item, long ino)
-            throws FsException {
+    private void directory(DepthFirstWalk walk, Directory parent, Item item, long ino) throws FsException {
         if (mode.dryRun() && statIfThere(parent, item.name()) == null) {
             notes.accept(NameNote.MISSING, shown(parent, item.name()));
             Directory missing = new Directory(MISSING, parent.pathOf(item.name()) + "/", false, 0, null);

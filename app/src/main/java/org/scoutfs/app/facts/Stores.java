@@ -386,7 +386,9 @@ public final class Stores {
         VolumeArchive last = fsid == null ? null : ofVolumes.get(fsid);
         KnownStore entry = last == null ? null : entry(last, target, progress);
         String mountPoint = fsid == null ? null : mountPoints.get(Long.parseUnsignedLong(fsid, 16));
-        if (last != null && entry != null && last.marksOf(entry.id()).protection().isPublic()) {
+        if (last != null
+                && entry != null
+                && last.marksOf(entry.id()).protection().isPublic()) {
             state = state.map(known -> known.with(ArchiveTrouble.EXPOSED, "the bucket answers without keys"));
         }
         return new StoreFacts(

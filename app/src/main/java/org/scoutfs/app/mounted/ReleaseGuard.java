@@ -38,8 +38,7 @@ final class ReleaseGuard {
      * Returns if the volume has no stores, the file has no contents, or it has enough lasting copies.
      *
      * @param version the data version that the release names; the ioctl refuses it if the file changes after this check
-     * @throws FsException EPERM if it has too few, EACCES if the stores are unknown, ESTALE for another
-     *     version
+     * @throws FsException EPERM if it has too few, EACCES if the stores are unknown, ESTALE for another version
      */
     static void requireCopy(String path, IoctlFile file, long version) throws FsException {
         StatMore more = IoctlErrors.ask("release ioctl failed", file::statMore);

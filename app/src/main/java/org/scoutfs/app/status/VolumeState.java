@@ -113,7 +113,9 @@ public record VolumeState(
         }
         if (!failures.isEmpty()) {
             throw Failures.ofLines(
-                    failures.getFirst().errno(), failures.stream().map(Failures::line).toList(), null);
+                    failures.getFirst().errno(),
+                    failures.stream().map(Failures::line).toList(),
+                    null);
         }
     }
 

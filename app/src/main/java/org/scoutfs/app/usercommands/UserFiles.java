@@ -47,7 +47,6 @@ final class UserFiles {
     /** A longer path is not put into a batch, but opened by itself. */
     private static final int MAX_PATH_CHARS = 16 << 10;
 
-
     private static final Pattern DOT = Pattern.compile("(?<![^/])\\./");
 
     /**

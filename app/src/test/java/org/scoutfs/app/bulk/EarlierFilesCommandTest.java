@@ -144,7 +144,9 @@ class EarlierFilesCommandTest implements EarlierFiles {
             assertThat(output).contains("which is restored too");
         }
         Path aside = Files.createDirectory(top.resolve("sub/aside"));
-        assertThat(restore("--force", "--move-later", aside.toString())).as(output).isZero();
+        assertThat(restore("--force", "--move-later", aside.toString()))
+                .as(output)
+                .isZero();
         assertThat(aside.resolve("top/later")).exists();
     }
 

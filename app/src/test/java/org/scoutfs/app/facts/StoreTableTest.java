@@ -112,17 +112,14 @@ class StoreTableTest {
 
     @Test
     void showsTheProgressOfARetirement() {
-        assertThat(retiring(new StoreMarks("40 %", NOW)))
-                .contains("  old: retiring into new for 10 minutes; 40 %");
-        assertThat(retiring(new StoreMarks("40 %", NOW - 300)))
-                .anyMatch(line -> line.endsWith("as of 5 minutes ago"));
+        assertThat(retiring(new StoreMarks("40 %", NOW))).contains("  old: retiring into new for 10 minutes; 40 %");
+        assertThat(retiring(new StoreMarks("40 %", NOW - 300))).anyMatch(line -> line.endsWith("as of 5 minutes ago"));
         assertThat(retiring(StoreMarks.NONE)).anyMatch(line -> line.contains("retire' is not running"));
     }
 
     private static List<String> retiring(StoreMarks marks) {
         KnownStore old = new KnownStore(1, "old", "/cold", KnownStore.State.RETIRING, false, 2, NOW - 600);
         ArchiveSettings settings = ArchiveSettings.NONE.with(old).with(TestFacts.active(2, "new", "/new"));
-        return lines(listed(
-                SOUND, old, new VolumeArchive("/mnt/a", settings, Roster.EMPTY, Map.of(1L, marks))));
+        return lines(listed(SOUND, old, new VolumeArchive("/mnt/a", settings, Roster.EMPTY, Map.of(1L, marks))));
     }
 }

@@ -50,10 +50,7 @@ public final class TestFacts {
         KnownStore cold = active(1, "cold", store.path());
         Roster roster =
                 new Roster(List.of(agents), Map.of(1L, new Stamp("1.0", "host1", 1, 0, false, new TreeSet<>())));
-        return listed(
-                store,
-                cold,
-                new VolumeArchive("/mnt/a", ArchiveSettings.NONE.with(cold), roster, Map.of()));
+        return listed(store, cold, new VolumeArchive("/mnt/a", ArchiveSettings.NONE.with(cold), roster, Map.of()));
     }
 
     static StoreFacts listed(StoreFacts store, KnownStore entry, VolumeArchive volume) {

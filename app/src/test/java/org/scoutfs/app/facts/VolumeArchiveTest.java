@@ -28,7 +28,11 @@ class VolumeArchiveTest {
     }
 
     private static void assertAdvises(List<Problem> problems, String command) {
-        assertThat(problems).singleElement().extracting(Problem::advice).asString().contains(command);
+        assertThat(problems)
+                .singleElement()
+                .extracting(Problem::advice)
+                .asString()
+                .contains(command);
     }
 
     @Test
@@ -53,8 +57,7 @@ class VolumeArchiveTest {
         ArchiveSettings settings = ArchiveSettings.NONE.with(RETIRING);
 
         assertAdvises(problems(settings, Map.of()), "store retire -p /mnt/a cold");
-        assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1))))
-                .isEmpty();
+        assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1)))).isEmpty();
     }
 
     @Test

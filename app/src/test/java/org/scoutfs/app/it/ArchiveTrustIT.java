@@ -154,8 +154,9 @@ class ArchiveTrustIT {
 
         agent.start("--store", second.toString(), "--release-after", "0", "--interval", "1s");
         assertThat(shell("cat one")).isEqualTo("one\n");
-        await(() ->
-                agent.run(60, "verify", mount.resolve("two").toString()).output().contains("verified 1 objects"));
+        await(() -> agent.run(60, "verify", mount.resolve("two").toString())
+                .output()
+                .contains("verified 1 objects"));
         assertThat(isOnline("two")).isTrue();
 
         Files.move(away, second);

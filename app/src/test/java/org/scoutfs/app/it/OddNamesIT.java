@@ -23,8 +23,8 @@ import org.scoutfs.libc.ShownText;
 
 /**
  * Names that are not UTF-8, as old systems have left them: of devices, of the mount point, of the directory in which a
- * command runs, of files, of an archive store. Every command works on them. It spells such bytes out, unless it has
- * a format of the kernel module. {@link EveryCommand} tries the worst that a user can make.
+ * command runs, of files, of an archive store. Every command works on them. It spells such bytes out, unless it has a
+ * format of the kernel module. {@link EveryCommand} tries the worst that a user can make.
  */
 @Tag("slow")
 class OddNamesIT {

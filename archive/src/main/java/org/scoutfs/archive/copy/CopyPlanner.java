@@ -108,8 +108,8 @@ final class CopyPlanner {
     }
 
     /**
-     * Marks the files that a rule excludes from the store. Returns the files that could not be marked; these are
-     * tried again, because nothing would find them later.
+     * Marks the files that a rule excludes from the store. Returns the files that could not be marked; these are tried
+     * again, because nothing would find them later.
      */
     private Set<Long> markExcluded(List<FileStatus> batch) throws FsException {
         List<AttributeChange> marks = batch.stream()

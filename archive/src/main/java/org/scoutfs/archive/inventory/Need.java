@@ -14,8 +14,8 @@ import org.scoutfs.archive.store.CopyLocation;
  * @param resolved false if no list leads from the record to a copy. The record may then be that of a retired store
  * @param byFile whether a file of the volume needs the copy
  * @param state the latest state that needs it; null if none does
- * @param required whether the lack of the copy is damage. The states of another store may name one that was pruned,
- *     as from a full store
+ * @param required whether the lack of the copy is damage. The states of another store may name one that was pruned, as
+ *     from a full store
  * @param twins the records of other copies of the same contents, in any store
  */
 public record Need(

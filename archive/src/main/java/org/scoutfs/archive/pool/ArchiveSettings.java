@@ -393,9 +393,9 @@ public record ArchiveSettings(
     }
 
     /**
-     * Writes the present settings of a volume into one of its stores, unless it has them already. It throws rather
-     * than shorten the past of the store without a confirmation: see {@link KeepPast}. It compares again
-     * after the write, which may have hung and then replaced the newer settings of another process.
+     * Writes the present settings of a volume into one of its stores, unless it has them already. It throws rather than
+     * shorten the past of the store without a confirmation: see {@link KeepPast}. It compares again after the write,
+     * which may have hung and then replaced the newer settings of another process.
      */
     public static void copy(Volume volume, ArchiveStore store) throws FsException, IOException {
         ArchiveSettings stored = read(store);

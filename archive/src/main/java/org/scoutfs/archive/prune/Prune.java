@@ -145,8 +145,9 @@ public final class Prune {
     public void reportInterruption() {
         String removed = report.removedSoFar();
         if (!removed.isEmpty()) {
-            report.log().problem("the prune of " + store.location() + " has stopped early. It has removed at least "
-                    + removed + "; prune again for the rest");
+            report.log()
+                    .problem("the prune of " + store.location() + " has stopped early. It has removed at least "
+                            + removed + "; prune again for the rest");
         }
     }
 

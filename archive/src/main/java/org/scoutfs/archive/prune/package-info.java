@@ -8,8 +8,8 @@
  *
  * <ul>
  *   <li>it was written recently;
- *   <li>an inode that exists in a kept state of any store refers to its location ({@code Survey}, {@code
- *       OtherCatalogs});
+ *   <li>an inode that exists in a kept state of any store refers to its location ({@code Survey},
+ *       {@code OtherCatalogs});
  *   <li>a file refers to its location, or may be about to ({@code FileNeeds});
  *   <li>a running agent may have read its record for a state that is not published yet ({@code NextState});
  *   <li>any of this is unknown.

@@ -81,7 +81,8 @@ public final class CopiesUpgrade {
                 return false;
             }
             if (statuses.facts(inos, (_, _) -> {}).stream()
-                    .anyMatch(file -> !FileStatus.seenByUser(file).offlineCopies().isEmpty())) {
+                    .anyMatch(
+                            file -> !FileStatus.seenByUser(file).offlineCopies().isEmpty())) {
                 return true;
             }
             searched += inos.size();

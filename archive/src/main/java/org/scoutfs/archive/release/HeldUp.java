@@ -19,7 +19,9 @@ public final class HeldUp {
     /** Returns the reason with its remedy; empty if no release is held up. */
     public static String read(Volume volume, ArchiveSettings settings) throws FsException {
         String mark = volume.rootMarks(NAME).getOrDefault(NAME, "");
-        return mark.startsWith(prefix(settings)) ? mark.substring(prefix(settings).length()) : "";
+        return mark.startsWith(prefix(settings))
+                ? mark.substring(prefix(settings).length())
+                : "";
     }
 
     /** Sets the mark, or removes it if the reason is empty. It writes nothing if the mark stays the same. */

@@ -62,7 +62,9 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
         return tooFew(
                 rule,
                 count,
-                (rule.stores() == null ? "the stores give " : "the stores of the rule give ") + count + why
+                (rule.stores() == null ? "the stores give " : "the stores of the rule give ")
+                        + count
+                        + why
                         + (rule.stores() == null
                                 ? "; add a store with 'scoutfs archive store add'"
                                 : "; name other stores in the rule"));

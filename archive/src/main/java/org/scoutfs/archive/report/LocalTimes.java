@@ -9,8 +9,10 @@ import java.util.Locale;
 public final class LocalTimes {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
-    private static final long FIRST_SECONDS = Instant.parse("0001-01-02T00:00:00Z").getEpochSecond();
-    private static final long LAST_SECONDS = Instant.parse("9999-12-31T00:00:00Z").getEpochSecond();
+    private static final long FIRST_SECONDS =
+            Instant.parse("0001-01-02T00:00:00Z").getEpochSecond();
+    private static final long LAST_SECONDS =
+            Instant.parse("9999-12-31T00:00:00Z").getEpochSecond();
 
     private LocalTimes() {}
 

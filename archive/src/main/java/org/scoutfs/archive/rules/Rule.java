@@ -86,7 +86,8 @@ public record Rule(
     Rule joined(Rule other, boolean keepsOnline) {
         Set<Long> both = stores == null || other.stores == null
                 ? null
-                : remaining(Stream.concat(stores.stream(), other.stores.stream()).toList());
+                : remaining(
+                        Stream.concat(stores.stream(), other.stores.stream()).toList());
         boolean one =
                 namesOneStore && (!other.archives() || other.namesOneStore && Objects.equals(stores, other.stores));
         boolean released = releases && !keepsOnline;

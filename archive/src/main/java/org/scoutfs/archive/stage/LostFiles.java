@@ -41,7 +41,9 @@ final class LostFiles {
 
     private static List<ArchiveRecord> unmarkedCopies(FileFacts facts) {
         FileStatus file = FileStatus.seenByUser(facts);
-        return file.offlineCopies().stream().filter(copy -> !file.isDamaged(copy)).toList();
+        return file.offlineCopies().stream()
+                .filter(copy -> !file.isDamaged(copy))
+                .toList();
     }
 
     /** Withdraws the reports that no longer hold, unless the last review was recent. */

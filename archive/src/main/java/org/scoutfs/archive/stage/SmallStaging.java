@@ -103,7 +103,8 @@ public final class SmallStaging {
                 copy.store().staged().add(copy.location(), 0, seconds);
             }));
         });
-        List<OfflineFile> left = batch.stream().filter(file -> !done.contains(file.ino())).toList();
+        List<OfflineFile> left =
+                batch.stream().filter(file -> !done.contains(file.ino())).toList();
         for (OfflineFile file : left) {
             if (answered.get() && file.copies().size() > 1 && !fetched.contains(file.ino())) {
                 noteDamage(file);

@@ -29,9 +29,9 @@ import org.scoutfs.libc.NameText;
 
 /**
  * Stores objects in a directory, on any mounted file system that renames atomically and makes files durable on fsync.
- * Each object is a file of the same name, and is written in {@code tmp/} first. In a directory without any
- * sign of a store, nothing is written, because the file system may not be mounted. Only the owner may access the
- * files that are created.
+ * Each object is a file of the same name, and is written in {@code tmp/} first. In a directory without any sign of a
+ * store, nothing is written, because the file system may not be mounted. Only the owner may access the files that are
+ * created.
  */
 public final class DirectoryStorage implements ObjectStorage {
     private static final String TEMPORARIES = "tmp";

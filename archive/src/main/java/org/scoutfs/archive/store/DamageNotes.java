@@ -73,7 +73,8 @@ public final class DamageNotes {
 
     /** Whether this process has written the most notes. Those that another process has removed do not count. */
     private boolean isFull() throws IOException {
-        Long one = written.size() < MAX_NOTES ? null : written.stream().findAny().orElse(null);
+        Long one =
+                written.size() < MAX_NOTES ? null : written.stream().findAny().orElse(null);
         if (one != null && get(one) == null) {
             written.retainAll(inos());
         }

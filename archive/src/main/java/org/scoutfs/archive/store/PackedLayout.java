@@ -255,7 +255,8 @@ final class PackedLayout implements Layout {
                 ? List.of()
                 : new PackSearch(storage, this)
                         .ownObjects(name.ino(), name.version()).stream()
-                                .filter(object -> object.hasLength() && !object.name().equals(location.object()))
+                                .filter(object ->
+                                        object.hasLength() && !object.name().equals(location.object()))
                                 .map(object ->
                                         new CopyLocation(name, new CopyLocation.Part(object.name(), 0, object.bytes())))
                                 .toList();

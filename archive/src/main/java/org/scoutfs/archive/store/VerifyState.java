@@ -20,8 +20,8 @@ import org.scoutfs.cli.output.Amounts;
  * @param history the history of the volume to which the positions of the rounds belong
  * @param maxAgeSeconds how long a copy may stay unverified before that is reported; 0 for no limit
  * @param firstSeconds the Unix time of the first run
- * @param activeSeconds the Unix time at which a run last made progress in reading, or ended normally; 0 if the
- *     store was only verified by {@code verify --all}
+ * @param activeSeconds the Unix time at which a run last made progress in reading, or ended normally; 0 if the store
+ *     was only verified by {@code verify --all}
  */
 public record VerifyState(
         String history,
@@ -95,9 +95,7 @@ public record VerifyState(
         return new VerifyState(history, maxAgeSeconds, firstSeconds, seconds, rounds, pace);
     }
 
-    /**
-     * Returns a phrase that says why an administrator has to act; empty if verification keeps up.
-     */
+    /** Returns a phrase that says why an administrator has to act; empty if verification keeps up. */
     public String problem(long nowSeconds) {
         long age = nowSeconds - oldestSeconds();
         if (maxAgeSeconds == 0) {

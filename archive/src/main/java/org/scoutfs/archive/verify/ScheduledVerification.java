@@ -140,7 +140,8 @@ public final class ScheduledVerification {
     /** Saves a pass over all copies that was made without a budget. It takes the place of the current round. */
     static void saveCompleteRound(ArchiveStore store, VerifyRound round) throws IOException {
         VerifyState old = Objects.requireNonNullElse(saved(store), new VerifyState("", 0, 0, 0, Map.of()));
-        VerifyPace pace = VerifyPace.NONE.withBudget(old.pace().budgetBytes(), old.pace().periodSeconds());
+        VerifyPace pace =
+                VerifyPace.NONE.withBudget(old.pace().budgetBytes(), old.pace().periodSeconds());
         new VerifyState(
                         store.historyId(),
                         old.maxAgeSeconds(),

@@ -216,7 +216,8 @@ class HistoryAnswersTest {
         AdjustableClock clock = new AdjustableClock();
         WrittenStates gone = new WrittenStates(dir.resolve("unused2"), dir.resolve("unused3"), dir.resolve("gone"));
         Follows outage = asked -> {
-            if (asked.id() == store.id() && !follows || asked.id() == gone.stores.getLast().id()) {
+            if (asked.id() == store.id() && !follows
+                    || asked.id() == gone.stores.getLast().id()) {
                 throw new IOException("no answer");
             }
             return true;

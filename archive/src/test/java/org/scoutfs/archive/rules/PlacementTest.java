@@ -116,7 +116,9 @@ class PlacementTest {
             f.start();
             long file = v.create("/file", 100);
             v.awaitCopies(file, B);
-            assertThat(new Releaser(f.context(), _ -> false, false).release(file, 0).outcome())
+            assertThat(new Releaser(f.context(), _ -> false, false)
+                            .release(file, 0)
+                            .outcome())
                     .isNotEqualTo(Releaser.Outcome.RELEASED);
         });
     }
@@ -137,7 +139,9 @@ class PlacementTest {
             v.awaitCopies(v.create("/public", 100), B);
             assertThat(v.copies(old)).containsExactly(A);
             assertThat(v.copies(fresh)).isEmpty();
-            assertThat(new Releaser(f.context(), _ -> false, false).release(old, 0).outcome())
+            assertThat(new Releaser(f.context(), _ -> false, false)
+                            .release(old, 0)
+                            .outcome())
                     .isNotEqualTo(Releaser.Outcome.RELEASED);
             assertThat(RuleStores.read(v.volume, ArchiveSettings.read(v.volume)).gaps())
                     .singleElement()

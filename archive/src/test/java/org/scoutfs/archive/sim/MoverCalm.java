@@ -253,8 +253,7 @@ final class MoverCalm {
                         || inStates.contains(ArchiveRecord.of(file, store.direct())))
                 .count();
         world.require(
-                found[0] >= needed && (storeFailed || found[0] <= damaged.size() + dropped)
-                        || faulty && found[0] < 0,
+                found[0] >= needed && (storeFailed || found[0] <= damaged.size() + dropped) || faulty && found[0] < 0,
                 "verify finds %d of %d damaged copies",
                 found[0],
                 damaged.size());

@@ -60,8 +60,8 @@ class LostPacksTest {
                 return List.of();
             });
 
-            History next = new History(
-                    replacing(Volume.class, f.volume, "indexes", _ -> unreadable), f.store, f.node.host);
+            History next =
+                    new History(replacing(Volume.class, f.volume, "indexes", _ -> unreadable), f.store, f.node.host);
             next.begin();
 
             assertThat(next.position().again()).containsExactly(ino);

@@ -49,7 +49,8 @@ class ArchiveBacklogTest {
         f.clock.pass(60);
         f.volume.create(bytes(3, 200));
 
-        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 2, 1200, DiskOnly.of(2 * 4096), since, false));
+        assertThat(backlog())
+                .isEqualTo(new ArchiveBacklog(f.volume.fsid(), 2, 1200, DiskOnly.of(2 * 4096), since, false));
     }
 
     @Test

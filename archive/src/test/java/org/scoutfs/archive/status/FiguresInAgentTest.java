@@ -152,7 +152,8 @@ class FiguresInAgentTest {
             v.create("/copied", BLOCK);
             v.create("/tape/f", 2 * BLOCK);
             v.vfs.syncfs();
-            v.agent(ReleasePolicy.NEVER, List.of(v.stores.getLast()), true, false).run();
+            v.agent(ReleasePolicy.NEVER, List.of(v.stores.getLast()), true, false)
+                    .run();
             v.create("/both", 4 * BLOCK);
             v.vfs.syncfs();
 

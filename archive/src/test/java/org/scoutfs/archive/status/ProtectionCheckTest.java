@@ -11,7 +11,9 @@ class ProtectionCheckTest {
         ProtectionCheck former = ProtectionCheck.parse("5 protected protected");
         assertThat(former.found()).isEqualTo(Protection.UNKNOWN);
         assertThat(former.hasFallen()).isTrue();
-        assertThat(ProtectionCheck.parse("5 protected protected PRIVATE").hasFallen()).isFalse();
-        assertThat(ProtectionCheck.parse("5 deletable deletable PUBLIC").isPublic()).isTrue();
+        assertThat(ProtectionCheck.parse("5 protected protected PRIVATE").hasFallen())
+                .isFalse();
+        assertThat(ProtectionCheck.parse("5 deletable deletable PUBLIC").isPublic())
+                .isTrue();
     }
 }

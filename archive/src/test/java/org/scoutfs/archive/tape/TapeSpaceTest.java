@@ -74,8 +74,8 @@ class TapeSpaceTest {
             f.vfs.release(ballast);
 
             assertThatThrownBy(() -> f.create("more", 30 * MIB))
-                    .isInstanceOfSatisfying(FsException.class, e -> assertThat(e.errno())
-                            .isEqualTo(Errno.ENOSPC));
+                    .isInstanceOfSatisfying(
+                            FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ENOSPC));
             assertThat(f.volume.rootMarks(SpaceOffer.NAME).get(SpaceOffer.NAME)).contains("--min-copies 1");
         });
     }

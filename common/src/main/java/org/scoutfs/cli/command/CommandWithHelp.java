@@ -28,7 +28,9 @@ public abstract class CommandWithHelp {
 
     /** Standard output. What {@code println} writes is out at once, in order with standard error. */
     protected final PrintWriter out() {
-        return printsExactNames() ? ShownWriter.exact(commandLine().getOut()) : commandLine().getOut();
+        return printsExactNames()
+                ? ShownWriter.exact(commandLine().getOut())
+                : commandLine().getOut();
     }
 
     /** Whether standard output has names byte for byte, as the commands of the kernel module print them. */

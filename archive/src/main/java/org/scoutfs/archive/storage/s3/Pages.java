@@ -27,7 +27,11 @@ final class Pages<P> {
      * @param bucket the name that the page gives, which tells an empty listing from an empty answer
      * @param markers where the next page begins; only the first one is required
      */
-    record Shape(@Nullable String bucket, List<?> entries, @Nullable Boolean truncated, List<@Nullable Object> markers) {
+    record Shape(
+            @Nullable String bucket,
+            List<?> entries,
+            @Nullable Boolean truncated,
+            List<@Nullable Object> markers) {
         static Shape of(
                 @Nullable String bucket, List<?> entries, @Nullable Boolean truncated, @Nullable Object... markers) {
             return new Shape(bucket, entries, truncated, Arrays.<@Nullable Object>asList(markers));

@@ -36,7 +36,9 @@ final class Proxies {
         proxy.endpoint(URI.create("http://" + uri.getHost() + ":" + (uri.getPort() < 0 ? HTTP_PORT : uri.getPort())));
         if (uri.getUserInfo() != null) {
             String[] login = uri.getUserInfo().split(":", 2);
-            proxy.username(login[0]).password(login.length > 1 ? login[1] : "").preemptiveBasicAuthenticationEnabled(true);
+            proxy.username(login[0])
+                    .password(login.length > 1 ? login[1] : "")
+                    .preemptiveBasicAuthenticationEnabled(true);
         }
         return proxy.build();
     }

@@ -114,7 +114,8 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         PutObjectRequest built = request.build();
         return requests.send(
                 "write " + describe(object),
-                () -> Objects.requireNonNullElse(client.putObject(built, body.forRequest()).eTag(), ""));
+                () -> Objects.requireNonNullElse(
+                        client.putObject(built, body.forRequest()).eTag(), ""));
     }
 
     Contents get(String object) throws IOException {
@@ -124,7 +125,8 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
                 GetObjectResponse response = input.response();
                 byte[] bytes = input.readAllBytes();
                 check(response, bytes);
-                return new Contents(bytes, response.eTag(), known(response.lastModified()), time(response.sdkHttpResponse()));
+                return new Contents(
+                        bytes, response.eTag(), known(response.lastModified()), time(response.sdkHttpResponse()));
             }
         });
     }

@@ -37,8 +37,8 @@ public final class S3Kind implements StorageKind {
     }
 
     /**
-     * Returns the server that a place reaches over a network without TLS; empty if there is none. Only {@code localhost}
-     * and addresses count as loopback, because other hosts may resolve another name differently.
+     * Returns the server that a place reaches over a network without TLS; empty if there is none. Only
+     * {@code localhost} and addresses count as loopback, because other hosts may resolve another name differently.
      *
      * @param fullPlace of any kind of storage, as from {@link #fullPlace}
      */

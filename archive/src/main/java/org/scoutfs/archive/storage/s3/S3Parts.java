@@ -44,10 +44,12 @@ final class S3Parts {
         }
         UploadPartRequest request = request(number, part);
         Part same = existingParts.get(number);
-        String etag =
-                same != null && Objects.equals(same.size(), (long) part.length()) && same.eTag() != null && Md5.of(part).matchesETag(same.eTag())
-                        ? same.eTag()
-                        : upload(request, part);
+        String etag = same != null
+                        && Objects.equals(same.size(), (long) part.length())
+                        && same.eTag() != null
+                        && Md5.of(part).matchesETag(same.eTag())
+                ? same.eTag()
+                : upload(request, part);
         return CompletedPart.builder()
                 .partNumber(number)
                 .eTag(bucket.required(etag, "the ETag of a part"))
@@ -77,9 +79,7 @@ final class S3Parts {
         }
     }
 
-    /**
-     * Adds the cause to a refusal that says that the upload is gone. A plain status 404 counts too.
-     */
+    /** Adds the cause to a refusal that says that the upload is gone. A plain status 404 counts too. */
     private static IOException explained(RefusedException refused) {
         return refused.status() == 404 && List.of("", "NoSuchUpload").contains(refused.code())
                 ? new IOException(

@@ -249,7 +249,8 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public String durabilityWarning() throws IOException {
-        List<String> servers = bucket.list("", request -> request.maxKeys(1)).sdkHttpResponse().matchingHeaders("Server");
+        List<String> servers =
+                bucket.list("", request -> request.maxKeys(1)).sdkHttpResponse().matchingHeaders("Server");
         return servers.stream().anyMatch(server -> server.contains("SeaweedFS"))
                 ? bucket.name().place() + " is on SeaweedFS, which by default confirms objects before they are on"
                         + " disk, so a power cut there can lose released files: see 'Servers that do"
@@ -262,7 +263,10 @@ public final class S3Storage implements ObjectStorage {
         String name = PUBLIC_PROBE + HexFormat.of().toHexDigits(random.nextLong());
         byte[] contents = name.getBytes(StandardCharsets.US_ASCII);
         // A place of contents may take only their class.
-        String _ = bucket.put(name, contents, request -> request.storageClass(bucket.settings().storageClass()));
+        String _ = bucket.put(
+                name,
+                contents,
+                request -> request.storageClass(bucket.settings().storageClass()));
         try {
             // A page for signing in may come with a status of success, so only the contents count.
             return Arrays.equals(contents, bucket.getWithoutKeys(name, contents.length));

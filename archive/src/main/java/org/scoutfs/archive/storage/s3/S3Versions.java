@@ -62,7 +62,8 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
                                 .versionIdMarker(last == null ? null : last.nextVersionIdMarker())),
                 page -> Pages.Shape.of(
                         page.name(),
-                        Stream.concat(page.versions().stream(), page.deleteMarkers().stream()).toList(),
+                        Stream.concat(page.versions().stream(), page.deleteMarkers().stream())
+                                .toList(),
                         page.isTruncated(),
                         page.nextKeyMarker(),
                         page.nextVersionIdMarker()));

@@ -106,7 +106,9 @@ final class UnfinishedUploads {
             Listed listed = parts(one.object, id);
             if (listed != null && isIdle(one.upload, listed.parts, now.minus(MAX_IDLE))) {
                 abort(bucket, one.object, id);
-                freed += listed.parts.stream().mapToLong(part -> Objects.requireNonNullElse(part.size(), 0L)).sum();
+                freed += listed.parts.stream()
+                        .mapToLong(part -> Objects.requireNonNullElse(part.size(), 0L))
+                        .sum();
             }
         }
         nextPollNanos = clock.nanoTime() + POLL_NANOS;

@@ -292,7 +292,16 @@ public record CartridgeRecord(
         CartridgeRecord next =
                 sound && is(State.SUSPECT) ? without(State.SUSPECT).with(State.FULL) : this;
         return new CartridgeRecord(
-                label, last, bytes, writtenSeconds, next.seen(true).states, errors, seconds, problem, origins, readFiles);
+                label,
+                last,
+                bytes,
+                writtenSeconds,
+                next.seen(true).states,
+                errors,
+                seconds,
+                problem,
+                origins,
+                readFiles);
     }
 
     /** Returns this record after the tape files up to this number have proved sound. */

@@ -251,7 +251,9 @@ public final class TapeCopies implements StoreWriter {
     private void awaitCatalog(BooleanSupplier stop) throws IOException, InterruptedException {
         catalog.awaited.incrementAndGet();
         try {
-            for (IOException before = failure; !catalog.isCurrent(); host.clock().sleep(10 * POLL_NANOS)) {
+            for (IOException before = failure;
+                    !catalog.isCurrent();
+                    host.clock().sleep(10 * POLL_NANOS)) {
                 IOException unreadable = catalog.unreadable();
                 if (stop.getAsBoolean()) {
                     throw new InterruptedIOException("stopped");

@@ -156,7 +156,8 @@ final class FaultyServer implements AutoCloseable {
 
     /** An answer that has a length keeps it: it may be wrong. */
     private static void send(HttpMessage request, HttpMessage answer, OutputStream output) throws IOException {
-        HttpMessage whole = answer.header("Content-Length").isEmpty() && answer.header("X-Keep-Chunks").isEmpty()
+        HttpMessage whole = answer.header("Content-Length").isEmpty()
+                        && answer.header("X-Keep-Chunks").isEmpty()
                 ? answer.without("Transfer-Encoding").with("Content-Length: " + answer.body().length)
                 : answer;
         output.write(whole.with("Connection: close").head());

@@ -37,7 +37,9 @@ class OddAnswersTest extends S3Fixture {
     private void editListings(String pattern, String replacement) {
         faulty.filter("GET", "list-type", request -> {
             HttpMessage answer = faulty.forward(request).without("Content-Length");
-            return answer.with(new String(answer.body(), UTF_8).replaceAll(pattern, replacement).getBytes(UTF_8));
+            return answer.with(new String(answer.body(), UTF_8)
+                    .replaceAll(pattern, replacement)
+                    .getBytes(UTF_8));
         });
     }
 
@@ -70,8 +72,13 @@ class OddAnswersTest extends S3Fixture {
         String endless = "<Result><IsTruncated>true</IsTruncated></Result>";
         faulty.answer(1, "GET", "uploads", _ -> HttpMessage.answer(200, endless));
         faulty.answer(1, "GET", "versions", _ -> HttpMessage.answer(200, endless));
-        faulty.answer(1, "GET", "versions", _ -> HttpMessage.answer(
-                200, "<Result><Version><Key>p/store</Key><Generation>1</Generation><Size>1</Size></Version></Result>"));
+        faulty.answer(
+                1,
+                "GET",
+                "versions",
+                _ -> HttpMessage.answer(
+                        200,
+                        "<Result><Version><Key>p/store</Key><Generation>1</Generation><Size>1</Size></Version></Result>"));
         try (S3Storage storage = client.open(store)) {
             assertThatThrownBy(storage::removeLeftovers).hasMessageContaining("nor names the next page");
             assertThatThrownBy(() -> storage.versions().forEach("", _ -> {}))
@@ -108,7 +115,11 @@ class OddAnswersTest extends S3Fixture {
     void aRangeIsReadWithoutALengthAndAShortAnswerIsNoShortObject() throws IOException {
         try (ObjectStorage storage = client.open(store)) {
             storage.put("a", CONTENTS);
-            faulty.answer(1, "GET", "/p/a", request -> faulty.forward(request).with(new byte[7]).chunked());
+            faulty.answer(
+                    1,
+                    "GET",
+                    "/p/a",
+                    request -> faulty.forward(request).with(new byte[7]).chunked());
             faulty.answer(2, "GET", "/p/a", request -> faulty.forward(request).chunked());
             assertThat(read(storage, "a", CONTENTS.length)).isEqualTo(CONTENTS);
             assertThatThrownBy(() -> read(storage, "a", CONTENTS.length + 1)).isInstanceOf(EOFException.class);
@@ -126,10 +137,13 @@ class OddAnswersTest extends S3Fixture {
             ObjectStorage encrypted = new EncryptedStorage(storage, TestKeys.KEY, 1);
             encrypted.put("objects/secret", CONTENTS);
             AtomicReference<String> more = new AtomicReference<>("Via: test");
-            faulty.filter("HEAD", "/p/objects/", request -> faulty.forward(request)
-                    .with("Content-Length: 0")
-                    .with("x-amz-storage-class: CLOUDTIER")
-                    .with(more.get()));
+            faulty.filter(
+                    "HEAD",
+                    "/p/objects/",
+                    request -> faulty.forward(request)
+                            .with("Content-Length: 0")
+                            .with("x-amz-storage-class: CLOUDTIER")
+                            .with(more.get()));
             faulty.filter("GET", "/p/objects/", _ -> HttpMessage.error(403, "InvalidObjectState", ""));
 
             assertThat(archive.inspect(copy).cold()).isTrue();
@@ -146,7 +160,8 @@ class OddAnswersTest extends S3Fixture {
             faulty.answer(1, "GET", "tmp/public", _ -> HttpMessage.answer(200, "<html>Please sign in.</html>"));
             assertThat(storage.isPublic()).isFalse();
             faulty.answer(1, "GET", "tmp/public", request -> {
-                assertThat(request.header("Authorization") + request.header("Upgrade")).isEmpty();
+                assertThat(request.header("Authorization") + request.header("Upgrade"))
+                        .isEmpty();
                 return HttpMessage.answer(200, request.first().replaceAll(".*/p/| .*$", ""));
             });
             assertThat(storage.isPublic()).isTrue();

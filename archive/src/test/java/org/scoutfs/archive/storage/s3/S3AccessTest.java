@@ -184,7 +184,8 @@ class S3AccessTest extends S3Fixture {
                 FaultyServer proxy = new FaultyServer(server, ServerSocketFactory.getDefault())) {
             proxy.readBodies((_, near, _) -> {
                 try (Socket far = new Socket("127.0.0.1", secure.endpoint().getPort())) {
-                    near.getOutputStream().write(HttpMessage.answer(200, "", "Via: test").head());
+                    near.getOutputStream()
+                            .write(HttpMessage.answer(200, "", "Via: test").head());
                     Thread.startVirtualThread(
                             new FutureTask<>(() -> near.getInputStream().transferTo(far.getOutputStream())));
                     far.getInputStream().transferTo(near.getOutputStream());

@@ -6,12 +6,17 @@
 set -Eeuo pipefail
 source=$1 port=$2 launcher=("${@:3}") top=$PWD agents=()
 trap 'echo "line $LINENO has failed, in the call at ${BASH_LINENO[*]}"; tail -n 30 said agent-*.log' ERR
-trap 'kill -KILL $(jobs -p) 2> /dev/null || :; for m in drill two one; do if mountpoint -q $m; then "${launcher[@]}" umount -f $m; fi; done' EXIT
+trap clean_up EXIT
 export MC_CONFIG_DIR=$top/mc SCOUTFS_KEYS=$top/keys SCOUTFS_MOUNT_PATH=$top/one
 export MC_HOST_owner=http://$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY@${AWS_ENDPOINT_URL#*//} MC_HOST_host=http://host:host-secret@${AWS_ENDPOINT_URL#*//}
 bucket=s3://tape/volume1
 host_keys=(env AWS_ACCESS_KEY_ID=host AWS_SECRET_ACCESS_KEY=host-secret)
 
+clean_up() {
+    local host
+    jobs -p | xargs -r kill -KILL 2> /dev/null || :
+    for host in drill two one; do if mountpoint -q $host; then "${launcher[@]}" umount -f $host; fi; done
+}
 step() { echo "$SECONDS s: $*"; }
 scoutfs() { "${host_keys[@]}" "${launcher[@]}" "$@" > said 2>&1; }
 archive() { scoutfs archive "$@"; }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -183,7 +184,7 @@ class S3AccessTest extends S3Fixture {
         try (FaultyServer secure = new FaultyServer(server, certificate.sockets());
                 FaultyServer proxy = new FaultyServer(server, ServerSocketFactory.getDefault())) {
             proxy.readBodies((_, near, _) -> {
-                try (Socket far = new Socket("127.0.0.1", secure.endpoint().getPort())) {
+                try (Socket far = new Socket(InetAddress.getLoopbackAddress(), secure.endpoint().getPort())) {
                     near.getOutputStream()
                             .write(HttpMessage.answer(200, "", "Via: test").head());
                     Thread.startVirtualThread(

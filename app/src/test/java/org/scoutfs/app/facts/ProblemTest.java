@@ -298,6 +298,7 @@ class ProblemTest {
                 .extracting(Problem::alert)
                 .containsExactly(
                         "ScoutfsMemberMissing",
+                        "ScoutfsArchiveUnverified",
                         "ScoutfsArchiveStopped",
                         "ScoutfsArchiveUnexamined",
                         "ScoutfsArchiveStoreDown");

@@ -60,7 +60,7 @@ class LogLinesTest {
                 .hasSize(3)
                 .startsWith(
                         "<6>scoutfs " + IDENT + ": server ready at 1.2.3.4:5",
-                        "<4>scoutfs " + IDENT + " warning: two lines")
+                        "<4>scoutfs " + IDENT + " warning: two\\x0alines")
                 .last()
                 .asString()
                 .startsWith("<3>scoutfs " + IDENT + " error: xxx")

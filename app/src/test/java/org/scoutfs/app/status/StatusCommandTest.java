@@ -258,8 +258,8 @@ class StatusCommandTest {
             for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 objects += token == tools.jackson.core.JsonToken.START_OBJECT ? 1 : 0;
             }
-            // itself, three problems, a volume with its mount and its file locks, a store
-            assertThat(objects).isEqualTo(8);
+            // itself, four problems, a volume with its mount and its file locks, a store
+            assertThat(objects).isEqualTo(9);
         }
         assertThat(out).contains("\"state\":\"urgent\"", "\"alert\":\"ScoutfsNoLeader\"", "\"archiving\":false");
     }

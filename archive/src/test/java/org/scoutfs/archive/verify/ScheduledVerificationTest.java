@@ -367,7 +367,7 @@ class ScheduledVerificationTest {
     }
 
     @Test
-    void onlyASiteThatHasSetALimitIsWarned() throws Exception {
+    void aSiteWithoutALimitIsWarnedOnlyAfterAYearWithoutARun() throws Exception {
         f.cluster.run(() -> {
             archived(10, SMALL);
             assertThat(trouble()).isEmpty();
@@ -385,8 +385,10 @@ class ScheduledVerificationTest {
             run(ALL);
             assertThat(trouble()).isEmpty();
             run(new ScheduledVerification.Options(1, 0, 0L, false, false));
-            clock.pass(400 * DAY);
+            clock.pass(300 * DAY);
             assertThat(trouble()).isEmpty();
+            clock.pass(100 * DAY);
+            assertThat(trouble()).contains("has not run for 400 days");
         });
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Attributes;
@@ -14,8 +15,11 @@ import org.scoutfs.fs.Modes;
 
 /** The attributes of an inode at one moment. Names of users and groups are looked up when somebody asks. */
 record InodeAttributes(FileKey key, Attributes inode) implements ScoutfsFileAttributes {
-    private static FileTime time(Timespec time) {
-        return FileTime.from(Instant.ofEpochSecond(time.seconds(), time.nanos()));
+    /** Any user can give a file a time beyond those of {@link Instant}. */
+    static FileTime time(Timespec time) {
+        return time.seconds() < Instant.MIN.getEpochSecond() || time.seconds() >= Instant.MAX.getEpochSecond()
+                ? FileTime.from(time.seconds(), TimeUnit.SECONDS)
+                : FileTime.from(Instant.ofEpochSecond(time.seconds(), time.nanos()));
     }
 
     static Timespec time(FileTime time) {

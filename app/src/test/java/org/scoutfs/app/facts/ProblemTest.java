@@ -231,6 +231,15 @@ class ProblemTest {
         assertThat(Problem.of(readMounts()).getLast().advice()).startsWith("solve the urgent problems");
     }
 
+    @Test
+    void anAgentIsNotCalledDeadWhileTheMetadataDeviceIsFull() throws Exception {
+        mount("f.a.r.a", "127.0.0.1:42000", "metadata_full 1\n", SOUND_VOLUME);
+        StoreFacts store = new StoreFacts("/cold", new ArchiveProgress(1, ArchiveProgress.Agent.MISSING), null, null);
+
+        assertThat(Problem.of(readMounts(), List.of(store), 0).getLast().advice())
+                .startsWith("first make room on the metadata device");
+    }
+
     /** These are the words of this release and of earlier ones. */
     @Test
     void aTimeoutOfACommandOrAnAgentIsCalledATimeout() {

@@ -138,7 +138,10 @@ class RebuildTest {
                             "newer than that state: 0 files")
                     .doesNotContain("not seen");
 
+            // The cartridges do not say how far they were read back.
             assertThat(TapeStores.data(site.stores().getFirst()).cartridges().all())
+                    .usingRecursiveComparison()
+                    .ignoringFields("readFiles")
                     .isEqualTo(before);
             assertThat(TapeStores.data(site.stores().getFirst()).settings()).isEqualTo(settings);
             assertThat(states().getLast()).isEqualTo(latest);

@@ -103,7 +103,7 @@ final class VolumeStores implements AutoCloseable {
             if (shortage != null
                     && stores.missing().isEmpty()
                     && changed.minCopies() != ArchiveSettings.MinCopies.EARLIER) {
-                log.plain("files stay online unless a rule names their stores: " + shortage.text());
+                log.problem("files stay online unless a rule names their stores: " + shortage.text());
             }
         }
         return changed;

@@ -57,7 +57,6 @@ class StoreLifeIT {
         volume = TestVolume.create(dir, PORT);
         volume.mount("");
         root = volume.mountPoint();
-        ArchiveAgent.acceptOneCopy(root);
         agent = ArchiveAgent.withoutStore(root, dir.resolve("agent.log"));
     }
 
@@ -82,6 +81,7 @@ class StoreLifeIT {
         write("changed");
         assertThat(statusWithoutRights()).doesNotContain("not examined");
         add("old", "--packed");
+        ArchiveAgent.acceptOneCopy(root);
         assertThat(statusWithoutRights()).contains("list of stores needs root");
         startAgent(agent);
         assertThat(succeed("settings", "--settle", "0", "--keep-past", "90d"))

@@ -49,6 +49,7 @@ class TroubleIT {
             Path other = cluster.mountPoint((leader + 1) % 3);
             try (ArchiveAgent agent = new ArchiveAgent(other, dir);
                     MetricsService metrics = MetricsService.start(dir, run, agent.store())) {
+                agent.succeed(60, "verify", "--all");
                 agent.start();
                 try (PrometheusServer prometheus = PrometheusServer.start(dir, PROMETHEUS_PORT, metrics.url())) {
                     await("all is well")

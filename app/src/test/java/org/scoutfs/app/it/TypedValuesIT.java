@@ -133,7 +133,7 @@ class TypedValuesIT {
 
     @Test
     void replacedDisksGetTheNameOfTheLostStore() throws IOException {
-        assertThat(succeed("store add far", dir + "/far").out()).contains("on one file system", "count once");
+        assertThat(succeed("store add far", dir + "/far").err()).contains("on one file system", "count once");
         Files.move(dir.resolve("far"), dir.resolve("far.away"));
         assertThat(run("settings", "--keep-past=30d").err()).contains("unknown what the store far");
         assertThat(run("prune").err()).contains("nothing is removed while a store is away");

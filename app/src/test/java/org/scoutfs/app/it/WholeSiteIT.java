@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
+// Its mount namespace would keep the mounts of other tests from ending.
+@Tag("alone")
 class WholeSiteIT {
     private static final int PORT = 23750;
 

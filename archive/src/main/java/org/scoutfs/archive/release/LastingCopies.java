@@ -58,7 +58,7 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
         boolean inMemory = wanted.stream().map(stores::domain).anyMatch(FailureDomain.MEMORY::equals);
         String why = inMemory
                 ? " (a store in memory does not count)"
-                : count < wanted.size() ? " (stores on one file system or in one bucket count once)" : "";
+                : count < wanted.size() ? " (stores on one file system or in buckets of one name count once)" : "";
         return tooFew(
                 rule,
                 count,

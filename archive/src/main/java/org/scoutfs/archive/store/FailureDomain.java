@@ -24,7 +24,9 @@ public record FailureDomain(String name) {
     private static final FailureDomain UNKNOWN = new FailureDomain("unknown");
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs", "devtmpfs", "rootfs");
-    private static final Pattern BUCKET = Pattern.compile("([^:]*://[^/?]*)(?:.*?[?&](endpoint=[^&]*?)/*(?:&.*)?|.*)");
+
+    /** The endpoint is left out, because one server has many addresses. */
+    private static final Pattern BUCKET = Pattern.compile("[^:]*://[^/?]*");
 
     /**
      * Returns the domain of a bucket, or of an absolute path without symbolic links. It reads only the mount table,
@@ -32,8 +34,8 @@ public record FailureDomain(String name) {
      */
     public static FailureDomain ofPlace(String place) {
         Matcher bucket = BUCKET.matcher(place);
-        if (Storages.isRemote(place) && bucket.matches()) {
-            return new FailureDomain(bucket.group(1) + " " + bucket.group(2));
+        if (Storages.isRemote(place) && bucket.lookingAt()) {
+            return new FailureDomain(bucket.group());
         }
         try {
             Path path = NameText.path(place);

@@ -119,7 +119,7 @@ class LastingCopiesTest {
         "s3://b/one, s3://b/two, true",
         "s3://b, s3://b/two?region=r, true",
         "s3://b/one?endpoint=http://h:1/, s3://b/two?region=r&endpoint=http://h:1&x=y, true",
-        "s3://b/one?endpoint=http://h:1, s3://b/one?endpoint=http://i:1, false",
+        "s3://b/one?endpoint=http://127.0.0.1:1, s3://b/two?endpoint=http://localhost:1, true",
         "s3://b/one, s3://bb/one, false"
     })
     void prefixesOfOneBucketCountOnce(String one, String other, boolean same) {

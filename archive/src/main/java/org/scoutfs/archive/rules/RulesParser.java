@@ -206,7 +206,7 @@ final class RulesParser {
         return new Rule(
                 PastedText.withPlainBlanks(table.text("name", number)),
                 archives ? stores(table) : Set.of(),
-                Set.copyOf(table.texts("stores")).size() == 1,
+                table.texts("stores").size() == 1,
                 archives && releases,
                 table.seconds("settle", Rule.UNSET, new TimeSpan()::convert),
                 never ? Rule.NEVER : table.seconds("release_after", Rule.UNSET, spans),

@@ -139,7 +139,11 @@ class LastingCopiesTest {
                 [[rule]]
                 path = '/two'
                 stores = ['tape', 'disk']
+                [[rule]]
+                path = '/merged'
+                stores = ['tape', 'tape']
                 """);
+            assertThat(release(archived("/merged", A))).isEqualTo(Outcome.TOO_FEW_COPIES);
             assertThat(release(archived("/one", A))).isEqualTo(Outcome.RELEASED);
             assertThat(release(archived("/two", A, B))).isEqualTo(Outcome.TOO_FEW_COPIES);
         });

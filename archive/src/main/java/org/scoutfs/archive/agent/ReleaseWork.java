@@ -10,6 +10,7 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.release.AgedFiles;
 import org.scoutfs.archive.release.HeldUp;
+import org.scoutfs.archive.release.LastingCopies;
 import org.scoutfs.archive.release.OnlineFiles;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.ReleaseRequests;
@@ -181,6 +182,7 @@ final class ReleaseWork {
 
         long before = log.get(AgentCount.BYTES_RELEASED);
         madeRoom = false;
+        boolean lacksRoom;
         try {
             if (indexed == null) {
                 walkAged(all);
@@ -199,18 +201,24 @@ final class ReleaseWork {
                 excess -= releaseForSpace(space, excess);
             }
             pressure.noteShortfall(fellShort ? excess : 0, space.totalBytes());
+            lacksRoom = fellShort && excess > 0;
         } finally {
             commit(before);
         }
-        publishShortage();
+        publishShortage(lacksRoom && releaser.shortage().isEmpty() ? shortageOfStores() : releaser.shortage());
         if (isDue(nextReportsNanos)) {
             nextReportsNanos = clock.nanoTime() + SCAN_NANOS;
             releaser.removeObsoleteReports();
         }
     }
 
-    private void publishShortage() throws FsException {
-        String shortage = releaser.shortage();
+    /** Returns why the stores are too few for any file without a rule, also before one was tried; else empty. */
+    private String shortageOfStores() throws FsException {
+        LastingCopies.Shortage shortage = new LastingCopies(stores, stores.wanted(volume)).shortage(Rule.DEFAULT);
+        return shortage == null ? "" : shortage.text();
+    }
+
+    private void publishShortage(String shortage) throws FsException {
         if (!options.dryRun() && (!shortage.equals(published) || isDue(nextReportsNanos))) {
             HeldUp.write(volume, stores.settings(), shortage);
             published = shortage;
@@ -333,7 +341,8 @@ final class ReleaseWork {
         return freed;
     }
 
-    private void logRelease(Volume.Space space, long freed, long excess) {
+    private void logRelease(Volume.Space space, long freed, long excess) throws FsException {
+        String shortage = shortageOfStores();
         log.info("the data device was %d %% full%s; released %s, and the goal was %s%s%s"
                 .formatted(
                         space.usedPercent(),
@@ -344,8 +353,11 @@ final class ReleaseWork {
                                 ? " to get down to " + policy.lowPercent() + " %"
                                 : "",
                         freed < excess
-                                ? "; no other file may be released yet: a file stays until it is archived, for --keep"
-                                        + " after that, and while a pin or a rule holds it"
+                                ? "; no other file may be released yet: "
+                                        + (shortage.isEmpty()
+                                                ? "a file stays until it is archived, for --keep after that, and while"
+                                                        + " a pin or a rule holds it"
+                                                : shortage)
                                 : ""));
     }
 }

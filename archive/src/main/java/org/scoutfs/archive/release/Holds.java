@@ -55,7 +55,7 @@ final class Holds {
     private record Proof(long nanos, @Nullable IOException failure) {}
 
     /** @param settingsSeconds tells under which settings the shortage was found */
-    private record LastShortage(String text, long nanos, long settingsSeconds) {}
+    private record LastShortage(long ino, String text, long nanos, long settingsSeconds) {}
 
     Holds(ArchiveContext context, LongPredicate isStaging) throws FsException {
         this.lasting = new LastingCopies(context.stores(), context.stores().wanted(context.volume()));
@@ -121,10 +121,14 @@ final class Holds {
             }
         }
         LastingCopies.Shortage shortage = lasting.shortage(file);
-        return shortage == null ? null : tooFew(shortage);
+        LastShortage last = lastShortage;
+        if (shortage == null && last != null && last.ino == file.ino()) {
+            lastShortage = null;
+        }
+        return shortage == null ? null : tooFew(file.ino(), shortage);
     }
 
-    private Result tooFew(LastingCopies.Shortage shortage) {
+    private Result tooFew(long ino, LastingCopies.Shortage shortage) {
         Outcome outcome = shortage.unread().isEmpty() ? Outcome.TOO_FEW_COPIES : Outcome.NOT_READ_BACK;
         if (shortage.orderReadBack()) {
             return new Result(outcome, 0, IN_USE_SECONDS);
@@ -133,7 +137,7 @@ final class Holds {
             context.log().problem("files are not released: " + shortage.text());
         }
         lastShortage = new LastShortage(
-                shortage.text(), context.clock().nanoTime(), stores.settings().changedSeconds());
+                ino, shortage.text(), context.clock().nanoTime(), stores.settings().changedSeconds());
         return new Result(outcome, 0, IN_USE_SECONDS);
     }
 

@@ -14,6 +14,7 @@ import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.rules.RuleStores;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.status.StrandedFiles;
+import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.cli.value.TimeSpan;
@@ -110,6 +111,21 @@ public record VolumeArchive(
                     "files are released onto one copy, as before the upgrade",
                     "add a store with 'scoutfs archive store add', or accept one copy with 'scoutfs archive settings"
                             + " -p MOUNT --min-copies 1'"));
+        }
+        long copies = settings.value(Setting.MIN_COPIES);
+        if (open.isEmpty()
+                && settings.values().containsKey(Setting.MIN_COPIES)
+                && copies > Math.max(1, settings.activeStores())) {
+            open.add(new Decision(
+                    "min-copies is " + copies + ", but the volume has "
+                            + Counted.of(settings.activeStores(), "active store"),
+                    "add a store with 'scoutfs archive store add'"));
+        }
+        for (String name : names(store -> FailureDomain.ofPlace(store.place()).equals(FailureDomain.MEMORY))) {
+            open.add(new Decision(
+                    "the store " + name + " is in memory, and the next boot destroys it",
+                    "add a store with 'scoutfs archive store add', and run 'scoutfs archive store retire -p MOUNT "
+                            + name + "'"));
         }
         if (KeepPast.needsConfirmation(settings)) {
             open.add(new Decision(

@@ -11,6 +11,9 @@ import org.scoutfs.error.FsException;
 
 /** Decides whether a volume may write to a store, only read it, or not use it at all. */
 public final class Ownership {
+    /** The owner of a retired store. */
+    public static final long NO_VOLUME = 0;
+
     /**
      * The prefix of a root directory attribute that says that the volume was restored from a store. The store's id
      * follows it.
@@ -60,6 +63,12 @@ public final class Ownership {
                 + " no copies: run 'scoutfs archive adopt'";
     }
 
+    /** Returns the message for a volume that uses a retired store, because it has gone back to an earlier time. */
+    public static String retiredText(ArchiveStore store) {
+        return "the store " + store.location() + " was retired, but the volume is from before that: take the store back"
+                + " with 'scoutfs archive adopt', or add its heir with 'scoutfs archive store add'";
+    }
+
     private static String attribute(ArchiveStore store) {
         return READER + HexFormat.of().toHexDigits(store.id());
     }
@@ -97,6 +106,8 @@ public final class Ownership {
         for (ArchiveStore store : stores) {
             if (awaitsAdoption(volume, store)) {
                 throw new FsException(Errno.EPERM, adoptionText(store));
+            } else if (store.fsid() == NO_VOLUME) {
+                throw new FsException(Errno.EPERM, retiredText(store));
             } else if (!isOwner(volume, store)) {
                 throw new FsException(
                         Errno.EPERM,

@@ -22,8 +22,6 @@ public final class Handover {
      */
     private static final String TOKEN = "given";
 
-    private static final long NO_VOLUME = 0;
-
     private Handover() {}
 
     /**
@@ -71,7 +69,7 @@ public final class Handover {
      */
     public static void takeFromVolume(Volume volume, ArchiveStore store) throws IOException {
         if (Ownership.isOwner(volume, store)) {
-            store.giveTo(NO_VOLUME);
+            store.giveTo(Ownership.NO_VOLUME);
         }
     }
 
@@ -82,7 +80,7 @@ public final class Handover {
 
     /** Returns whether a volume has retired a store, and so may take it back. */
     public static boolean wasRetiredBy(Volume volume, ArchiveStore store) {
-        return store.fsid() == NO_VOLUME && store.allowsReader(volume.fsid());
+        return store.fsid() == Ownership.NO_VOLUME && store.allowsReader(volume.fsid());
     }
 
     private static void endHistory(ArchiveStore store, Catalog catalog) throws IOException {

@@ -63,6 +63,9 @@ public final class FormerOwners {
 
     /** Returns the message for a former owner of a store, with advice on what to do. */
     public static String text(String mountPoint, ArchiveStore store) {
+        if (store.fsid() == Ownership.NO_VOLUME) {
+            return Ownership.retiredText(store);
+        }
         return "the volume at %s is not archived into %s, which belongs to the volume with fsid %016x: give it back with 'scoutfs archive adopt', or make a new store"
                 .formatted(mountPoint, store.location(), store.fsid());
     }

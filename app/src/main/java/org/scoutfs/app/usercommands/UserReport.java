@@ -97,10 +97,10 @@ final class UserReport implements AutoCloseable {
         rows.decoration(lines);
     }
 
-    /** Prints lines in a format that another program demands, with names byte for byte. */
+    /** Prints lines in a format that another program demands, with names byte for byte unless on a terminal. */
     synchronized void exactLines(String lines) {
         if (!json) {
-            ShownWriter.exact(out).print(lines);
+            (ProgressOption.isTerminal(ProgressOption.STDOUT) ? out : ShownWriter.exact(out)).print(lines);
         }
     }
 

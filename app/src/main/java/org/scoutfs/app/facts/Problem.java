@@ -145,8 +145,10 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         }
         if (mounts.stream().anyMatch(mount -> mount.isUp() && mount.figure("metadata_full") != 0)) {
             found.replaceAll(problem -> problem.alert.equals(Alert.ARCHIVE_STOPPED.alertName())
-                    ? problem.withAdvice(problem.urgent, "first make room on the metadata device: a running agent"
-                            + " gives up its work while that is full")
+                    ? problem.withAdvice(
+                            problem.urgent,
+                            "first make room on the metadata device: a running agent"
+                                    + " gives up its work while that is full")
                     : problem);
         }
         scrubs.forEach(scrub -> ofScrub(scrub, found));

@@ -137,7 +137,10 @@ final class Holds {
             context.log().problem("files are not released: " + shortage.text());
         }
         lastShortage = new LastShortage(
-                ino, shortage.text(), context.clock().nanoTime(), stores.settings().changedSeconds());
+                ino,
+                shortage.text(),
+                context.clock().nanoTime(),
+                stores.settings().changedSeconds());
         return new Result(outcome, 0, IN_USE_SECONDS);
     }
 

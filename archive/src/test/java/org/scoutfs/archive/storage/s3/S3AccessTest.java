@@ -184,7 +184,8 @@ class S3AccessTest extends S3Fixture {
         try (FaultyServer secure = new FaultyServer(server, certificate.sockets());
                 FaultyServer proxy = new FaultyServer(server, ServerSocketFactory.getDefault())) {
             proxy.readBodies((_, near, _) -> {
-                try (Socket far = new Socket(InetAddress.getLoopbackAddress(), secure.endpoint().getPort())) {
+                try (Socket far = new Socket(
+                        InetAddress.getLoopbackAddress(), secure.endpoint().getPort())) {
                     near.getOutputStream()
                             .write(HttpMessage.answer(200, "", "Via: test").head());
                     Thread.startVirtualThread(

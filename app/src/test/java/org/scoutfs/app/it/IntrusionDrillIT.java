@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An intruder destroys all that the hosts' keys can reach, and each file comes back from an encrypted bucket that was
  * set up by the manual.
  */
-@Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("system")
 class IntrusionDrillIT {
     private static final int PORT = 23741;

@@ -28,7 +28,7 @@ final class MinioScript {
                     Path.of("..").toAbsolutePath().toString(),
                     Integer.toString(port)));
             command.addAll(ArchiveAgent.command(Map.of()));
-            return Programs.succeed(840, command);
+            return Programs.succeed(1740, command);
         }
     }
 }

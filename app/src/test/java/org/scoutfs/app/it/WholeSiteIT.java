@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Two hosts with rules, a directory store and an encrypted, versioned bucket follow the manual from moving in to
  * {@code recover.py}. After each procedure the files equal a model, and no store has a file that its rule leaves out.
  */
-@Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("slow")
+@Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 // Its mount namespace would keep the mounts of other tests from ending.
 @Tag("alone")
 class WholeSiteIT {

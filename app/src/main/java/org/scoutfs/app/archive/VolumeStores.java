@@ -110,12 +110,6 @@ final class VolumeStores implements AutoCloseable {
     }
 
     /** Writes the settings of the volume to its stores. That may take minutes if a store hangs. */
-    private void publish(ArchiveSettings changed) throws FsException, IOException {
-        try (StoreSet stores = open(path, host, changed, PUBLISH_NANOS)) {
-            publish(stores);
-        }
-    }
-
     private void publish(StoreSet stores) throws FsException {
         stores.writeSettings(volume, log);
         stores.missing()

@@ -168,11 +168,11 @@ final class EveryCommand {
         try (RandomAccessFile file = new RandomAccessFile(huge.toFile(), "rw")) {
             file.setLength(64L << 30);
         }
+        @SuppressWarnings("InputStreamSlowMultibyteRead")
         InputStream endless = new InputStream() {
             private long count;
 
             @Override
-            @SuppressWarnings("InputStreamSlowMultibyteRead")
             public int read() {
                 return input.charAt((int) (count++ % input.length()));
             }

@@ -60,7 +60,7 @@ class SmallFilesIT {
         assertThat(succeeds(volume, "verify", "--report", file)).contains("f0: ", ": read 2");
         assertThat(succeeds(volume, "verify", "--budget", "400K")).contains("verified 100 objects", "next run");
         assertThat(succeeds(volume, "verify", "--report", "--json"))
-                .contains("\"round_copies\":100", "\"complete_round_began\":0", "\"oldest_unread\":\"/f");
+                .contains("\"round_copies\":100", "\"complete_round_copies\":500", "\"oldest_unread\":\"/f");
 
         List<String> unit = Files.readAllLines(Path.of("../packaging/scoutfs-verify@.service"));
         String line = value(unit, "ExecStart=/usr/bin/scoutfs ")

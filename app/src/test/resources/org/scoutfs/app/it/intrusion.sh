@@ -71,7 +71,7 @@ fails archive store confirm-key far keys/far.key
 fails archive store confirm-key far "$(grep ^AGE keys/far.key)"
 fails archive store confirm-key far vault/far.key
 says 'in memory'
-fails archive store add memory "$top/vault/store"
+fails archive store add memory "$top/vault/store" --insecure-unencrypted
 says 'in memory'
 touch vault/.scoutfs-demo
 archive store confirm-key far vault/far.key
@@ -148,17 +148,17 @@ echo 'Unsafe buckets are refused unless they are asked for.'
 mc mb owner/open
 # This address reaches the same server, and is not taken for loopback.
 plain=${AWS_ENDPOINT_URL/127.0.0.1/0.0.0.0}
-AWS_ENDPOINT_URL=$plain fails as_owner archive store add -p mnt open s3://open/v
+AWS_ENDPOINT_URL=$plain fails as_owner archive store add -p mnt --insecure-unencrypted open s3://open/v
 says insecure-http
 mc anonymous set download owner/open
-fails as_owner archive store add -p mnt open s3://open/v
+fails as_owner archive store add -p mnt --insecure-unencrypted open s3://open/v
 says 'answers requests without keys'
 [[ -z $(mc ls -r owner/open) ]]
 mc anonymous set none owner/open
-as_owner archive store add -p mnt open s3://open/v --endpoint "$plain" --insecure-http
+as_owner archive store add -p mnt --insecure-unencrypted open s3://open/v --endpoint "$plain" --insecure-http
 mc anonymous set download owner/open
-as_owner archive store add -p mnt open "s3://open/v?endpoint=$plain"
+as_owner archive store add -p mnt --insecure-unencrypted open "s3://open/v?endpoint=$plain"
 says 'anybody can read all files'
-as_owner archive store add -p mnt open "s3://open/v?endpoint=$plain" --insecure-public
+as_owner archive store add -p mnt --insecure-unencrypted open "s3://open/v?endpoint=$plain" --insecure-public
 fails says 'anybody can read'
 echo 'The drill has passed.'

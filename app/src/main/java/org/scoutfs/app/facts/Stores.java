@@ -171,7 +171,7 @@ public final class Stores {
 
         ArchiveProgress progress(Target target) throws FsException, IOException {
             ArchiveProgress progress = ask(target, (store, host) -> ArchiveProgress.of(store, host.clock()));
-            // A store shows no damage until somebody looks.
+            // A store shows no damage until it is verified.
             return progress.verification() == null
                     ? progress.with(ArchiveTrouble.UNVERIFIED, "this store was never verified")
                     : progress;

@@ -51,7 +51,7 @@ public final class KeepPast {
         return seconds < PLAUSIBLE_SECONDS && seconds != line(settings, CONFIRMED);
     }
 
-    /** Returns the keep-past that somebody has set; 0 if it is unset, which is no decision. */
+    /** Returns the keep-past that the administrator has set; 0 if it is unset. */
     public static long decided(ArchiveSettings settings) {
         return settings.values().getOrDefault(Setting.KEEP_PAST, 0L);
     }

@@ -85,7 +85,7 @@
                             <arguments>
                                 <argument>-c</argument>
                                 <argument>mkdir -p "$(dirname "$0")"; now=$(git log -1 --format='%h of %cs' 2> /dev/null); [ -e "$0" ] &amp;&amp; [ "$(cat "$0")" = "$now" ] || printf %s "$now" > "$0"</argument>
-                                <argument>${project.build.outputDirectory}/org/scoutfs/cli/command/commit</argument>
+                                <argument>${project.build.outputDirectory}/org/scoutfs/common/command/commit</argument>
                             </arguments>
                         </configuration>
                     </execution>

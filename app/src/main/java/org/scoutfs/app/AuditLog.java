@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.age.AgeKey;
-import org.scoutfs.cli.command.EmptyWords;
+import org.scoutfs.common.command.EmptyWords;
 import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;

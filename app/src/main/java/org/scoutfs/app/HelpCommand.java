@@ -1,7 +1,7 @@
 package org.scoutfs.app;
 
 import java.util.List;
-import org.scoutfs.cli.command.ShownWriter;
+import org.scoutfs.common.command.ShownWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -31,11 +31,11 @@ class AppFloorsTest {
             "tape.device tape.sim",
             "tape.cartridge",
             "tape.library tape.selftest",
-            "cli.value cli.system archive.threads archive.transfer",
-            "cli.command",
-            "cli.log cli.output cli.progress archive.storage archive.age",
-            "cli.ioctl archive.storage.s3",
-            "cli.mounts app.man app.print",
+            "common.value common.system archive.threads archive.transfer",
+            "common.command",
+            "common.log common.output common.progress archive.storage archive.age",
+            "common.ioctl archive.storage.s3",
+            "common.mounts app.man app.print",
             "archive.store",
             "app.control app.offline archive.catalog",
             "app.mount archive.volume",
@@ -67,7 +67,7 @@ class AppFloorsTest {
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(AppFloorsTest::isMain)
-            .importPackages("org.scoutfs.cli", "org.scoutfs.archive", "org.scoutfs.tape", "org.scoutfs.app");
+            .importPackages("org.scoutfs.common", "org.scoutfs.archive", "org.scoutfs.tape", "org.scoutfs.app");
 
     @Test
     void packagesImportOnlyFromFloorsBelow() {
@@ -134,7 +134,7 @@ class AppFloorsTest {
     void clientsOfAMountDoNotUseTheModuleFuse() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("org.scoutfs.app..", "org.scoutfs.cli.mounts")
+                .resideOutsideOfPackages("org.scoutfs.app..", "org.scoutfs.common.mounts")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.scoutfs.fuse..")

@@ -3,7 +3,7 @@ package org.scoutfs.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.scoutfs.cli.command.Parsers;
+import org.scoutfs.common.command.Parsers;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

@@ -4,8 +4,8 @@ import ch.qos.logback.classic.Logger;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import org.scoutfs.cli.command.EmptyWords;
-import org.scoutfs.cli.command.ShownWriter;
+import org.scoutfs.common.command.EmptyWords;
+import org.scoutfs.common.command.ShownWriter;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 

@@ -7,8 +7,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.cli.command.BuildVersion;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.BuildVersion;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.testing.Needs;
 import picocli.CommandLine;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.mount.Unmount;
-import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.testing.Needs;
 
 /** The command against a real kernel: mount and what is seen of it, unmount, mistakes. */

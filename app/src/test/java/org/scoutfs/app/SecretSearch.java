@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.scoutfs.block.SecretCopies;
-import org.scoutfs.cli.mounts.Roster;
+import org.scoutfs.common.mounts.Roster;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.FileDevice;

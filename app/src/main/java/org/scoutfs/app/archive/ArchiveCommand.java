@@ -4,7 +4,7 @@ import org.scoutfs.app.requestfiles.RequestsCommand;
 import org.scoutfs.app.usercommands.StateCommand;
 import org.scoutfs.app.usercommands.SumsCommand;
 import org.scoutfs.app.usercommands.UnpinCommand;
-import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.common.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreTable;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.libc.ShownText;
 
 /**

@@ -10,7 +10,7 @@ import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;

@@ -7,7 +7,7 @@ import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;

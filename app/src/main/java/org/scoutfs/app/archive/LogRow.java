@@ -4,8 +4,8 @@ import java.util.Locale;
 import org.scoutfs.archive.catalog.PathHistory.Change;
 import org.scoutfs.archive.catalog.PathHistory.Moment;
 import org.scoutfs.archive.report.LocalTimes;
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 

@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.value.BadValue;
-import org.scoutfs.cli.value.PastedText;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.value.BadValue;
+import org.scoutfs.common.value.PastedText;
+import org.scoutfs.common.value.TimeSpan;
 import picocli.CommandLine.ITypeConverter;
 
 /**

@@ -11,7 +11,7 @@ import org.scoutfs.archive.prune.ExpiringPast;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 

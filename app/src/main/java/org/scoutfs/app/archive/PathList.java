@@ -3,7 +3,7 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import org.scoutfs.app.usercommands.PathInput;
-import org.scoutfs.cli.command.HelpLayout;
+import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -4,8 +4,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.Setting;
-import org.scoutfs.cli.command.HelpLayout;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.command.HelpLayout;
+import org.scoutfs.common.value.TimeSpan;
 import picocli.CommandLine.Option;
 
 /** The options that exist both as settings of a volume and as options of an agent. */

@@ -2,7 +2,7 @@ package org.scoutfs.app.archive;
 
 import java.util.Locale;
 import org.scoutfs.archive.catalog.PathHistory.Stored;
-import org.scoutfs.cli.output.FieldSink;
+import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
 

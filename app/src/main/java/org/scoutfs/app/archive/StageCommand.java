@@ -12,7 +12,7 @@ import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.stage.ReleaseWarning;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.command.HelpLayout;
+import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

@@ -1,6 +1,6 @@
 package org.scoutfs.app.archive;
 
-import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.common.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 
 /** {@code scoutfs archive store}: the parent of the commands that manage a volume's stores. */

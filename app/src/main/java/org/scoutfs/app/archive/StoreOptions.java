@@ -12,7 +12,7 @@ import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.cli.command.HelpLayout;
+import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;

@@ -5,7 +5,7 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Option;

@@ -13,7 +13,7 @@ import org.scoutfs.archive.ask.AgentQuestions;
 import org.scoutfs.archive.past.DeletedFile;
 import org.scoutfs.archive.past.HistoryQuestions;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;

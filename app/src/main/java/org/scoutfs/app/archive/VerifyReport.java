@@ -23,7 +23,7 @@ import org.scoutfs.archive.verify.ScheduledVerification;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;

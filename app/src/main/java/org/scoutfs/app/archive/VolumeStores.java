@@ -14,7 +14,7 @@ import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

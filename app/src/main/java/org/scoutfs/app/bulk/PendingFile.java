@@ -6,7 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.OpenFlags;

@@ -9,7 +9,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 

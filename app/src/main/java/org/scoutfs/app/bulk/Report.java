@@ -1,6 +1,6 @@
 package org.scoutfs.app.bulk;
 
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Errno;
 
 /** Hears how a command on a tree gets on. Of use to all threads. */

@@ -6,7 +6,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.progress.NowAndThen;
+import org.scoutfs.common.progress.NowAndThen;
 import org.scoutfs.error.FsException;
 
 /**

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
 

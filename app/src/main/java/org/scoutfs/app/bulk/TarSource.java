@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;

@@ -19,7 +19,7 @@ import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.Xattr;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
 

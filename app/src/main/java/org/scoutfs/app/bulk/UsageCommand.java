@@ -8,7 +8,7 @@ import org.scoutfs.app.bulk.UsageRow.By;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;

@@ -2,9 +2,9 @@ package org.scoutfs.app.bulk;
 
 import java.util.List;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.libc.ShownText;
 

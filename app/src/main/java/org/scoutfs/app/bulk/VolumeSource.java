@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkEntry.Kind;
 import org.scoutfs.bulk.BulkOrder;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.OpenFlags;

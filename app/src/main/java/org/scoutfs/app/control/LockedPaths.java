@@ -3,7 +3,7 @@ package org.scoutfs.app.control;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.mounts.ClusterLocks;
+import org.scoutfs.common.mounts.ClusterLocks;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Capability;

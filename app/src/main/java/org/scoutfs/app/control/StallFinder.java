@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.common.mounts.Stall;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.fuse.FuseMount.Wait;
 import org.scoutfs.fuse.caller.CallingProcess;

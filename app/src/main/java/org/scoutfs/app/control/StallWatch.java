@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.control.StallFinder.Answer;
-import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.common.mounts.Stall;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InetAddr;

@@ -5,7 +5,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
-import org.scoutfs.cli.progress.LiveLine;
+import org.scoutfs.common.progress.LiveLine;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.BatchRunner;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.mounts.VolumeUsage;
+import org.scoutfs.common.mounts.VolumeUsage;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.FileDevice;
 import org.scoutfs.device.Sharing;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.host.Uninterruptibly;
 import org.scoutfs.libc.NameText;
 

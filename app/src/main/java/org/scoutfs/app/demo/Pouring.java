@@ -11,7 +11,7 @@ import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.space.SpaceMarks;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;

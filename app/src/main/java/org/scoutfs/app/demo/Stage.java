@@ -3,7 +3,7 @@ package org.scoutfs.app.demo;
 import java.io.IOException;
 import org.scoutfs.app.bulk.BatchRunner;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.mounts.VolumeUsage;
+import org.scoutfs.common.mounts.VolumeUsage;
 import org.scoutfs.error.FsException;
 
 /** Where the demonstration mounts its volume. One thread uses it; any thread may close it. */

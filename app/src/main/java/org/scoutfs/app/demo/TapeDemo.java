@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
-import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.common.system.ProcessText;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

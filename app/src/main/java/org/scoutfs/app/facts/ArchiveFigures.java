@@ -16,7 +16,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.Rates;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.format.SpaceOffer;
 
 /**

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.Stall;
 import org.scoutfs.counter.Trouble;
 
 /**

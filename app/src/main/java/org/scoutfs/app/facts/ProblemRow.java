@@ -1,7 +1,7 @@
 package org.scoutfs.app.facts;
 
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
 
 /** A problem for programs. */
 public record ProblemRow(Problem problem) implements Row {

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.error.Counted;
 
 /**

@@ -21,10 +21,10 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.cli.output.Amounts;
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.output.Amounts;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
+import org.scoutfs.common.system.HostName;
 import org.scoutfs.error.Counted;
 
 /**

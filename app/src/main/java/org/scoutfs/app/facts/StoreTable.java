@@ -20,8 +20,8 @@ import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.cli.output.Amounts;
-import org.scoutfs.cli.output.Columns;
+import org.scoutfs.common.output.Amounts;
+import org.scoutfs.common.output.Columns;
 import org.scoutfs.error.Counted;
 import org.scoutfs.libc.ShownText;
 

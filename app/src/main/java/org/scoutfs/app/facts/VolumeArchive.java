@@ -17,7 +17,7 @@ import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.cli.command.CommandWithHelp;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.system.Signals;
+import org.scoutfs.common.command.CommandWithHelp;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.system.Signals;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

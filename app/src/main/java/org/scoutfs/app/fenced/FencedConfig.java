@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.system.ProcessText;
-import org.scoutfs.cli.value.LimitedInput;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.system.ProcessText;
+import org.scoutfs.common.value.LimitedInput;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.scoutfs.cli.system.TimedCalls;
+import org.scoutfs.common.system.TimedCalls;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 

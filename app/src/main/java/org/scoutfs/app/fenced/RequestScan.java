@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.system.TimedCalls;
+import org.scoutfs.common.system.TimedCalls;
 
 /**
  * The requests of all mounts below some directories. A mount's daemon answers the reads, and one that is stopped must

@@ -1,6 +1,6 @@
 /**
  * {@code scoutfs locks}. A daemon of this host collects the list, and decides what the caller may see
- * ({@link org.scoutfs.cli.mounts.ClusterLocks}); here it is only narrowed to a path and shown.
+ * ({@link org.scoutfs.common.mounts.ClusterLocks}); here it is only narrowed to a path and shown.
  */
 @NullMarked
 package org.scoutfs.app.locks;

@@ -2,7 +2,7 @@ package org.scoutfs.app.man;
 
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
-import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.common.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

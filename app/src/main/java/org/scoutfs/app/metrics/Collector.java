@@ -18,9 +18,9 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountReader;
-import org.scoutfs.cli.mounts.OpenVolumeAcceptance;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.common.mounts.OpenVolumeAcceptance;
 import org.scoutfs.format.VolumeLayout;
 
 /** Looks at all mounts of this host. All threads. */

@@ -15,7 +15,7 @@ import org.scoutfs.app.facts.WatchCommand;
 import org.scoutfs.app.status.StatusSite;
 import org.scoutfs.app.status.Watch;
 import org.scoutfs.app.status.WebServer;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.Stall;
 import org.scoutfs.counter.Trouble;
 
 /** Where the numbers of one mount come from. */

@@ -4,7 +4,7 @@
  *
  * <p>{@link org.scoutfs.app.metrics.Metric} is the list of what there is, {@link org.scoutfs.app.metrics.MountMetrics}
  * knows where each number comes from, {@link org.scoutfs.app.metrics.MetricText} how it is written.
- * {@link org.scoutfs.cli.mounts.MountReader} asks the daemons.
+ * {@link org.scoutfs.common.mounts.MountReader} asks the daemons.
  */
 @NullMarked
 package org.scoutfs.app.metrics;

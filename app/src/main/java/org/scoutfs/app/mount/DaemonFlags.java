@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.scoutfs.cli.log.KernelLog;
+import org.scoutfs.common.log.KernelLog;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.MountOption;
 import org.scoutfs.mount.MountOptions;

@@ -1,7 +1,7 @@
 package org.scoutfs.app.mount;
 
 import java.util.List;
-import org.scoutfs.cli.system.ProcessEnd;
+import org.scoutfs.common.system.ProcessEnd;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.ledger.Takeover;

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.scoutfs.cli.system.ProcessEnd;
+import org.scoutfs.common.system.ProcessEnd;
 
 /**
  * Whoever waits for a mount, and may be killed meanwhile.

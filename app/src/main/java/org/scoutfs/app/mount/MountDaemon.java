@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.control.ControlDirectory;
 import org.scoutfs.app.control.FenceDirectory;
-import org.scoutfs.cli.system.LocalAddresses;
+import org.scoutfs.common.system.LocalAddresses;
 import org.scoutfs.device.FileDevice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

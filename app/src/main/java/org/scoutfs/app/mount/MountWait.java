@@ -3,7 +3,7 @@ package org.scoutfs.app.mount;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.scoutfs.cli.progress.NowAndThen;
+import org.scoutfs.common.progress.NowAndThen;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostTimer;
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.fuse.mount.MountFlag;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.MountOptions;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.scoutfs.block.SecureSwitch;
-import org.scoutfs.cli.log.LogSetup;
+import org.scoutfs.common.log.LogSetup;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.FileDevice;

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.mounts.DeadMounts;
+import org.scoutfs.common.mounts.DeadMounts;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.counter.Troubles;
 import org.scoutfs.error.Counted;

@@ -2,10 +2,10 @@ package org.scoutfs.app.mount;
 
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.scoutfs.cli.command.CommandWithHelp;
-import org.scoutfs.cli.command.Failures;
-import org.scoutfs.cli.progress.WaitLine;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.command.CommandWithHelp;
+import org.scoutfs.common.command.Failures;
+import org.scoutfs.common.progress.WaitLine;
+import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
 package org.scoutfs.app.mounted;
 
 import java.util.concurrent.Callable;
-import org.scoutfs.cli.command.CommandWithHelp;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.command.CommandWithHelp;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.OpenFlags;
 import picocli.CommandLine.Command;

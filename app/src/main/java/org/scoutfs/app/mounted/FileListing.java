@@ -1,8 +1,8 @@
 package org.scoutfs.app.mounted;
 
-import org.scoutfs.cli.ioctl.IoctlFile;
-import org.scoutfs.cli.output.ListingCommand;
-import org.scoutfs.cli.output.Output;
+import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.common.output.ListingCommand;
+import org.scoutfs.common.output.Output;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.OpenFlags;
 import picocli.CommandLine.Command;

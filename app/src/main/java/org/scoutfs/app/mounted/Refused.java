@@ -1,8 +1,8 @@
 package org.scoutfs.app.mounted;
 
 import java.util.Arrays;
-import org.scoutfs.cli.ioctl.FileCalls;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.FileCalls;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
 

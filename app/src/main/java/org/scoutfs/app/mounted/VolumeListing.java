@@ -1,9 +1,9 @@
 package org.scoutfs.app.mounted;
 
-import org.scoutfs.cli.ioctl.IoctlFile;
-import org.scoutfs.cli.ioctl.VolumePath;
-import org.scoutfs.cli.output.ListingCommand;
-import org.scoutfs.cli.output.Output;
+import org.scoutfs.common.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.VolumePath;
+import org.scoutfs.common.output.ListingCommand;
+import org.scoutfs.common.output.Output;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

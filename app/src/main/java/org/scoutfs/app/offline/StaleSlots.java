@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.scoutfs.block.MetaDevice;
 import org.scoutfs.block.QuorumBlockFile;
-import org.scoutfs.cli.system.LocalAddresses;
+import org.scoutfs.common.system.LocalAddresses;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;

@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.scoutfs.cli.output.NamedValues;
-import org.scoutfs.cli.output.Output;
+import org.scoutfs.common.output.NamedValues;
+import org.scoutfs.common.output.Output;
 
 /**
  * Takes the printed text and gives a row for each block: its title, and the lines that are indented below it. Belongs

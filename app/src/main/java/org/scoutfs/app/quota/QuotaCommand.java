@@ -1,6 +1,6 @@
 package org.scoutfs.app.quota;
 
-import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.common.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 
 /** {@code scoutfs quota}. */

@@ -1,8 +1,8 @@
 package org.scoutfs.app.quota;
 
 import org.scoutfs.bulk.QuotaRules;
-import org.scoutfs.cli.ioctl.IoctlErrors;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlErrors;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.QuotaRule;
 import org.scoutfs.vfs.ArchiveQueries.RulePosition;

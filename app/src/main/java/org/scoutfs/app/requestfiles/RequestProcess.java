@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.ClassPath;
-import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.common.system.ProcessText;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
 
 /**
  * One mount of a volume on any host, or a quorum slot that nobody has mounted.

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.format.VolumeLayout;
 
 /** What the mounts of this host did with one volume in the last hour, in steps of half a minute. One thread. */

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.scoutfs.cli.mounts.ClusterLocks;
-import org.scoutfs.cli.mounts.ClusterLocks.Member;
-import org.scoutfs.cli.mounts.LockReach;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.system.TimedCalls;
+import org.scoutfs.common.mounts.ClusterLocks;
+import org.scoutfs.common.mounts.ClusterLocks.Member;
+import org.scoutfs.common.mounts.LockReach;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.system.TimedCalls;
 import org.scoutfs.libc.NameText;
 
 /** Names the mounts of a volume whose file locks hold on their own host only. The daemon asks all hosts for that. */

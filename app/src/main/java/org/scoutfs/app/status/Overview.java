@@ -10,10 +10,10 @@ import org.scoutfs.app.facts.ProblemRow;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.StoreTable;
-import org.scoutfs.cli.mounts.LockReach;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
+import org.scoutfs.common.mounts.LockReach;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
 import org.scoutfs.error.Counted;
 
 /**

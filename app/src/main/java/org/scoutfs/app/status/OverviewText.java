@@ -7,10 +7,10 @@ import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.StoreTable;
 import org.scoutfs.app.status.Overview.Space;
-import org.scoutfs.cli.command.BuildVersion;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.output.Amounts;
-import org.scoutfs.cli.output.Columns;
+import org.scoutfs.common.command.BuildVersion;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.output.Amounts;
+import org.scoutfs.common.output.Columns;
 import org.scoutfs.libc.ShownText;
 
 /** An overview in a terminal. What cannot be seen is spelled out: a line end in a name would make two lines. */

@@ -3,9 +3,9 @@ package org.scoutfs.app.status;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.status.DiskState;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
 
 /**
  * A mount on which programs wait for space.

@@ -4,7 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Stores;
 import org.scoutfs.app.facts.WatchCommand;
-import org.scoutfs.cli.command.HelpLayout;
+import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -19,7 +19,7 @@ import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreTable;
 import org.scoutfs.app.status.Overview.Space;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.error.Counted;
 
 /** A snapshot as one page of HTML that needs nothing else: style and script are in it. */

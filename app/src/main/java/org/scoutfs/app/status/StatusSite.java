@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.output.Output;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.output.Output;
+import org.scoutfs.common.system.HostName;
 
 /** The status page, and the same for programs at {@code /status.json}. */
 public final class StatusSite implements WebServer.Page {

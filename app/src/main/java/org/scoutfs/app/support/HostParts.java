@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.scoutfs.app.support.SupportArchive.Part;
-import org.scoutfs.cli.command.BuildVersion;
+import org.scoutfs.common.command.BuildVersion;
 import org.scoutfs.libc.NameText;
 
 /** What is asked of the host and of other commands. */

@@ -12,11 +12,11 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.scoutfs.app.support.SupportArchive.Part;
 import org.scoutfs.app.support.SupportArchive.Target;
-import org.scoutfs.cli.mounts.ClusterLocks;
-import org.scoutfs.cli.mounts.ControlSource;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.system.TimedCalls;
+import org.scoutfs.common.mounts.ClusterLocks;
+import org.scoutfs.common.mounts.ControlSource;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.system.TimedCalls;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.app.mount.ClassPath;
-import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.common.system.ProcessText;
 import org.scoutfs.libc.NameText;
 
 /** The end of what a program has printed, and its exit code; -1 if it did not end in time, and was killed. */

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
-import org.scoutfs.cli.system.TimedCalls;
+import org.scoutfs.common.system.TimedCalls;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 

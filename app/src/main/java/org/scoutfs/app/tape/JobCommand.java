@@ -8,7 +8,7 @@ import org.scoutfs.app.archive.StoresOrVolume;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.jobs.Barcodes;
 import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;

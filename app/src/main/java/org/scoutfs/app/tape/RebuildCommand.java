@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.archive.RebuildOptions;
 import org.scoutfs.app.archive.StoreOptions;
-import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;

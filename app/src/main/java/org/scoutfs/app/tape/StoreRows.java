@@ -28,11 +28,11 @@ import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.cli.output.Amounts;
-import org.scoutfs.cli.output.Columns;
-import org.scoutfs.cli.output.NamedValues;
-import org.scoutfs.cli.output.Output;
-import org.scoutfs.cli.output.Row;
+import org.scoutfs.common.output.Amounts;
+import org.scoutfs.common.output.Columns;
+import org.scoutfs.common.output.NamedValues;
+import org.scoutfs.common.output.Output;
+import org.scoutfs.common.output.Row;
 import org.scoutfs.error.Counted;
 import org.scoutfs.libc.ShownText;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.QueueLength;
-import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFacts;
 
 /**
  * What the daemon of a mount said at one moment: {@code activity}, {@code members}, {@code lock_moves},

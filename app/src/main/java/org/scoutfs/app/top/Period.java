@@ -3,7 +3,7 @@ package org.scoutfs.app.top;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.host.WaitCause;
 
 /** What a mount did between two polls. */

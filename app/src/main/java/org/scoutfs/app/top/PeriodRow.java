@@ -6,8 +6,8 @@ import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ProblemRow;
 import org.scoutfs.bulk.QueueLength;
-import org.scoutfs.cli.output.FieldSink;
-import org.scoutfs.cli.output.Row;
+import org.scoutfs.common.output.FieldSink;
+import org.scoutfs.common.output.Row;
 import org.scoutfs.host.WaitCause;
 
 /** A {@link Period} for programs: whole numbers, counts and not rates. */

@@ -14,9 +14,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.command.ShownWriter;
-import org.scoutfs.cli.system.ProcessText;
-import org.scoutfs.cli.system.Signals;
+import org.scoutfs.common.command.ShownWriter;
+import org.scoutfs.common.system.ProcessText;
+import org.scoutfs.common.system.Signals;
 import org.scoutfs.libc.CFunction;
 
 /**

@@ -16,13 +16,13 @@ import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreTable;
 import org.scoutfs.app.facts.Stores;
 import org.scoutfs.app.facts.WatchCommand;
-import org.scoutfs.cli.mounts.ClusterActivity;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountOwner;
-import org.scoutfs.cli.mounts.MountReader;
-import org.scoutfs.cli.output.Output;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.mounts.ClusterActivity;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountOwner;
+import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.common.output.Output;
+import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.mount.MountTable;
@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs top --store /mnt/cold    only this one of the archive stores"
         })
 public final class TopCommand extends WatchCommand {
-    /** One that hangs is waited for once, see {@link org.scoutfs.cli.system.TimedCalls}. */
+    /** One that hangs is waited for once, see {@link org.scoutfs.common.system.TimedCalls}. */
     private static final long TIMEOUT_MS = 5_000;
 
     private static final long STORE_REST_MS = 5_000;

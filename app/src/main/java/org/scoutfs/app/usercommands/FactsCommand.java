@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.command.CommandWithHelp;
+import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Mixin;

@@ -11,7 +11,7 @@ import org.scoutfs.archive.status.Explainer;
 import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;

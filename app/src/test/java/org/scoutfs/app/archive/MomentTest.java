@@ -8,7 +8,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.scoutfs.cli.value.BadValue;
+import org.scoutfs.common.value.BadValue;
 
 class MomentTest {
     private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-12-26T12:00+01:00[Europe/Berlin]");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.format.Timespec;
 import picocli.CommandLine;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.app.control.StallFinder.Answer;
-import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.common.mounts.Stall;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.fuse.FuseMount.Wait;
 import org.scoutfs.host.WaitCause;

@@ -17,8 +17,8 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskState;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountReader;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.format.SpaceOffer;
 

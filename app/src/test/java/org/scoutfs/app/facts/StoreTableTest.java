@@ -17,7 +17,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.system.HostName;
 
 class StoreTableTest {
     private static final long NOW = 1_000_000;

@@ -24,9 +24,9 @@ import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.storage.KeptVersions.Protection;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountFiles;
-import org.scoutfs.cli.mounts.Stall;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFiles;
+import org.scoutfs.common.mounts.Stall;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.OpenFlags;

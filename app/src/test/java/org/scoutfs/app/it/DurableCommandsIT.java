@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
-import org.scoutfs.cli.command.UnsyncedException;
-import org.scoutfs.cli.ioctl.FileCalls;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.command.UnsyncedException;
+import org.scoutfs.common.ioctl.FileCalls;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.testing.Needs;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.mount.Unmount;
-import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.testing.Needs;
 
 /**

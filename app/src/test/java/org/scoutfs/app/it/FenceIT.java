@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.mount.Unmount;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.system.ProcessEnd;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.system.ProcessEnd;
 
 /**
  * A leader that hangs and still lives, so that only the administrator's script can tell that it never writes again. As

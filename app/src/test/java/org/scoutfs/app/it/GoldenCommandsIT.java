@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.Main;
-import org.scoutfs.cli.output.ByteText;
+import org.scoutfs.common.output.ByteText;
 import org.scoutfs.mount.GoldenVolume;
 import org.scoutfs.mount.GoldenVolume.Row;
 import picocli.CommandLine.Model.CommandSpec;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
-import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.testing.Needs;
 

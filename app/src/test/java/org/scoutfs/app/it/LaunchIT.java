@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.mount.ClassPath;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.system.ProcessEnd;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.system.ProcessEnd;
 
 /** How mounts start on users' hosts, through the launcher script and the helper of mount(8). */
 @Tag("slow")

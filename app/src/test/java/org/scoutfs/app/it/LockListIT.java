@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.facts.Problem;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountReader;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountReader;
+import org.scoutfs.common.system.HostName;
 
 /** {@code scoutfs locks}, and what {@code status} and the log say of file locks, with two real mounts. */
 @Tag("slow")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFacts;
 
 /** A mount, {@code scoutfs metrics} and a Prometheus of its own, all on loopback addresses. */
 @Tag("slow")

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.mount.Unmount;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.mounts.MountOwner;
-import org.scoutfs.cli.mounts.MountedDevices;
-import org.scoutfs.cli.system.ProcessEnd;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountOwner;
+import org.scoutfs.common.mounts.MountedDevices;
+import org.scoutfs.common.system.ProcessEnd;
 
 /** Commands take the mount that the caller sees at a path, whatever else has or had that path. */
 @Tag("slow")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.common.system.ProcessText;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 

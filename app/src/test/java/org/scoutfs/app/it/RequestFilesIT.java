@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
-import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.common.system.ProcessText;
 
 /** Request files of several users, who also play tricks on each other. */
 @Tag("slow")

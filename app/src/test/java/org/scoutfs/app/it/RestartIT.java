@@ -19,7 +19,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.cli.mounts.LocalMounts;
+import org.scoutfs.common.mounts.LocalMounts;
 
 /**
  * A mount gets other daemons while a program holds all that it can; {@code restarted.py} has the stories.

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFacts;
 
 /**
  * Archiving many small files costs few requests, and their records and contents are those of files that are archived

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.format.SpaceDemand;
 import org.scoutfs.format.SpaceOffer;
 import org.scoutfs.libc.OpenFlags;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.system.HostName;
 
 /**
  * One volume adds, retires, omits and loses stores, and is restored from them. No command needs {@code --store}. The

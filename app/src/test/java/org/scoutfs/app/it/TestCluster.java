@@ -18,9 +18,9 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.mount.Unmount;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.system.ProcessEnd;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.system.ProcessEnd;
 import org.scoutfs.error.FsException;
 
 /**

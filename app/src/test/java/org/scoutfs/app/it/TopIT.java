@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.system.HostName;
 
 /** {@code scoutfs top} looks at a mount that is in use, with a terminal and without. */
 @Tag("slow")

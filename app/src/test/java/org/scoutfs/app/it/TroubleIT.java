@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.cli.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFacts;
 
 /**
  * An archive that stops, a device that fills up, a leader that dies: each is seen in the metrics, as an alert, on the

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
-import org.scoutfs.cli.mounts.LocalMounts;
-import org.scoutfs.cli.system.ProcessEnd;
+import org.scoutfs.common.mounts.LocalMounts;
+import org.scoutfs.common.system.ProcessEnd;
 
 /**
  * The leader hangs and nobody fences it, or others keep a mount from leaving: processes can be killed, mounts and

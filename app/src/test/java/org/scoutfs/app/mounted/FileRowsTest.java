@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.cli.ioctl.StatMore;
+import org.scoutfs.common.ioctl.StatMore;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.vfs.ArchiveFiles.AttrX;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.cli.mounts.VolumeUsage;
-import org.scoutfs.cli.output.Columns;
+import org.scoutfs.common.mounts.VolumeUsage;
+import org.scoutfs.common.output.Columns;
 import org.scoutfs.vfs.VolumeDetails.AllocEntry;
 import org.scoutfs.vfs.VolumeDetails.StatfsMore;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
-import org.scoutfs.cli.output.ByteText;
-import org.scoutfs.cli.output.NamedValues;
+import org.scoutfs.common.output.ByteText;
+import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries.InoPath;
 import org.scoutfs.vfs.ArchiveQueries.ReferringEntry;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.cli.mounts.Roster;
+import org.scoutfs.common.mounts.Roster;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;

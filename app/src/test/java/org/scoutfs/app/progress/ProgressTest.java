@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.cli.progress.Progress;
+import org.scoutfs.common.progress.Progress;
 import org.scoutfs.host.TestHost;
 
 class ProgressTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 

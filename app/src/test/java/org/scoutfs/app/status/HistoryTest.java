@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.app.status.History.Flow;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountFiles;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFiles;
 
 class HistoryTest {
     private static final long SECOND = 1_000_000_000;

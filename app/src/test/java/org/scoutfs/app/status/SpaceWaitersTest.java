@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.status.DiskState;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountFiles;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFiles;
 
 class SpaceWaitersTest {
     private static ClusterMount mount(String rid, String address) {

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.Main;
-import org.scoutfs.cli.output.Output;
+import org.scoutfs.common.output.Output;
 import org.scoutfs.tape.device.DeviceStatus;
 import org.scoutfs.tape.device.DeviceStatus.State;
 import org.scoutfs.tape.device.Drive.Capacity;

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.top.TopText.Order;
-import org.scoutfs.cli.mounts.MountFacts;
-import org.scoutfs.cli.mounts.MountFiles;
-import org.scoutfs.cli.output.Columns;
+import org.scoutfs.common.mounts.MountFacts;
+import org.scoutfs.common.mounts.MountFiles;
+import org.scoutfs.common.output.Columns;
 
 /** Two looks at a mount, and what is made of them. */
 class TopTextTest {

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.scoutfs.cli.value.LimitedInput;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.LimitedInput;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 

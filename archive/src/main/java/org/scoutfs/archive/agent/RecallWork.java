@@ -19,7 +19,7 @@ import org.scoutfs.archive.stage.RequestedRecalls;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.threads.Workers;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
 

@@ -25,7 +25,7 @@ import org.scoutfs.archive.rules.Rules;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;

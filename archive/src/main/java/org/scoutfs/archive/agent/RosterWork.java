@@ -20,7 +20,7 @@ import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.storage.ProcessIdentity;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 

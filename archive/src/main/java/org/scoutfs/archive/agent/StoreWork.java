@@ -24,7 +24,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.RecoveryKit;
 import org.scoutfs.archive.store.StoreGivenAwayException;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

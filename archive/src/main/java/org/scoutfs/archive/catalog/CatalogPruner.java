@@ -17,7 +17,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.catalog.CatalogInode;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 
 /**

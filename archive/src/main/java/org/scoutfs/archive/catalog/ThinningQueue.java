@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.catalog.CatalogRecord;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 
 /**

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.cli.command.Advice;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.command.Advice;
+import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 

@@ -1,7 +1,7 @@
 package org.scoutfs.archive.pool;
 
 import java.util.Locale;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.value.TimeSpan;
 
 /**
  * A numeric archive setting that the volume keeps. The command-line option of the same name overrides it for one

@@ -33,7 +33,7 @@ import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

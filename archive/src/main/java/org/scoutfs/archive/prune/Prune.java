@@ -31,7 +31,7 @@ import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

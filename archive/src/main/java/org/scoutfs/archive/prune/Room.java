@@ -3,7 +3,7 @@ package org.scoutfs.archive.prune;
 import java.io.IOException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.value.ByteSizes;
 
 /** What a store still takes. A store that takes no contents is full. */
 enum Room {

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.format.Marks;
 
 /** Handles the expected SHA-256 that a user has set on a file, in the attribute {@link FileFacts#GIVEN_SUM}. */

@@ -15,7 +15,7 @@ import org.scoutfs.archive.release.Releaser.Outcome;
 import org.scoutfs.archive.release.Releaser.Result;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import org.scoutfs.cli.progress.LiveLine;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.progress.LiveLine;
+import org.scoutfs.common.value.ByteSizes;
 
 /**
  * The log and counters of an agent or a command. It prints lines {@code [YYYY-MM-DD HH:MM:SS] text}, with problems

@@ -2,7 +2,7 @@ package org.scoutfs.archive.report;
 
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.host.HostClock;
 
 /**

@@ -19,7 +19,7 @@ import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.archive.transfer.StoreLink;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;

@@ -12,7 +12,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.VolumeRestore;
-import org.scoutfs.cli.system.FreePorts;
+import org.scoutfs.common.system.FreePorts;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.QuorumConfig;

@@ -30,7 +30,7 @@ import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 
 /**

@@ -39,7 +39,7 @@ import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.catalog.TemporaryFile;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

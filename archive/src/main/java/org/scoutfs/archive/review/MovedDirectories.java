@@ -14,7 +14,7 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.ioctl.FileCalls;
+import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Marks;

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.store.StoreStamps;
-import org.scoutfs.cli.command.Advice;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;
 import org.tomlj.Toml;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.SpaceOffer;

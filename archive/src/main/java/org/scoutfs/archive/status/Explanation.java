@@ -14,7 +14,7 @@ import org.scoutfs.archive.rules.Stub;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.libc.NameText;
 

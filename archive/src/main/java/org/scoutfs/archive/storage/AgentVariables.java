@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.value.LimitedInput;
+import org.scoutfs.common.value.LimitedInput;
 import org.scoutfs.libc.NameText;
 
 /**

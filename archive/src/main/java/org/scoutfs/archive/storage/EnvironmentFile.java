@@ -2,7 +2,7 @@ package org.scoutfs.archive.storage;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 
 /**
  * Parses a file of variables as systemd's {@code EnvironmentFile=} does: systemd.exec(5).

@@ -31,7 +31,7 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.transfer.StoreLinks;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.libc.NameText;
 
 /**

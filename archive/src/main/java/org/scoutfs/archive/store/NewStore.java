@@ -10,7 +10,7 @@ import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.PrivateFiles;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.libc.NameText;
 
 /**

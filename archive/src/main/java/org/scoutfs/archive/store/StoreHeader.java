@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 
 /**
  * The header of a store: the object {@code store}, which has one line. An unknown store version is refused, even by a

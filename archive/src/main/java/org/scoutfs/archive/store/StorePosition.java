@@ -5,7 +5,7 @@ import java.util.NoSuchElementException;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 
 /**
  * How far archiving has followed the volume's index of changes. Each file up to this entry is archived, has changed

@@ -2,7 +2,7 @@ package org.scoutfs.archive.store;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 
 /**
  * The cartridge of a store that has waited longest for a verification.

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 
 /**
  * The progress of a store's scheduled verification, kept in the object {@code verification} as lines of a name and a

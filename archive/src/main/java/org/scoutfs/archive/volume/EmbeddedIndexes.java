@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.NumberedInodes;
-import org.scoutfs.cli.ioctl.FileCalls;
+import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;

@@ -20,7 +20,7 @@ import org.scoutfs.bulk.Recalls;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.bulk.StagedFile;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;

@@ -4,7 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.ioctl.MailboxStep;
 

@@ -16,7 +16,7 @@ import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.bulk.StagedFile;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.system.HostName;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.ArchiveContents.WaitingProgram;

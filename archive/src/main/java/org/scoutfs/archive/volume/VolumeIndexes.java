@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.ioctl.FileCalls;
+import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;

@@ -26,7 +26,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.value.TimeSpan;
+import org.scoutfs.common.value.TimeSpan;
 
 /** Prune keeps the past that any store of the volume has, for the longest time that any of them was promised. */
 class PastOfAllStoresTest {

@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.AdjustableClock;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 
 class JobProgressTest {
     @Test

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.format.Timespec;
 

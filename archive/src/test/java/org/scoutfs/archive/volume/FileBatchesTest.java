@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.bulk.RecordChange;
-import org.scoutfs.cli.ioctl.IoctlFile;
+import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.libc.OpenFlags;
 
 class FileBatchesTest {

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.AgentVariables;
 import org.scoutfs.archive.storage.RetriedRequests;
-import org.scoutfs.cli.system.ProcessText;
+import org.scoutfs.common.system.ProcessText;
 import org.scoutfs.libc.NameText;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;

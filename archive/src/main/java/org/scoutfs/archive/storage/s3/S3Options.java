@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.StorageOptions;
-import org.scoutfs.cli.command.HelpLayout;
+import org.scoutfs.common.command.HelpLayout;
 import picocli.CommandLine.Option;
 
 /**

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.scoutfs.cli.value.LimitedInput;
-import org.scoutfs.cli.value.PastedText;
+import org.scoutfs.common.value.LimitedInput;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.libc.NameText;
 import software.amazon.awssdk.profiles.ProfileFile;
 

@@ -15,7 +15,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.value.LimitedInput;
+import org.scoutfs.common.value.LimitedInput;
 
 /** The certificates that are trusted to sign those of servers: the JDK's well-known ones, and a site's own. */
 final class TrustedCertificates {

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.cli.value.LimitedInput;
+import org.scoutfs.common.value.LimitedInput;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;

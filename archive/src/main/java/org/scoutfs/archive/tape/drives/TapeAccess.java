@@ -3,7 +3,7 @@ package org.scoutfs.archive.tape.drives;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
-import org.scoutfs.cli.system.HostName;
+import org.scoutfs.common.system.HostName;
 import org.scoutfs.tape.scsi.ScsiBus;
 import org.scoutfs.tape.sim.LibraryFolder;
 

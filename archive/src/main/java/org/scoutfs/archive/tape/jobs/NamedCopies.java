@@ -11,7 +11,7 @@ import org.scoutfs.archive.inventory.Resolver;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.tape.layout.TapeObject;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Address;
 

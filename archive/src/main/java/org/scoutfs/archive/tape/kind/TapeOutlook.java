@@ -17,7 +17,7 @@ import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.cli.output.Amounts;
+import org.scoutfs.common.output.Amounts;
 import org.scoutfs.tape.cartridge.Address;
 
 /**

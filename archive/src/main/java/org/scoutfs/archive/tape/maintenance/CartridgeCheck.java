@@ -19,7 +19,7 @@ import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.jobs.TapeDamage;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.UnseenCartridge;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Label;

@@ -17,7 +17,7 @@ import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.jobs.JobContext;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;

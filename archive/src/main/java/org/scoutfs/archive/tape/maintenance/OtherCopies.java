@@ -20,7 +20,7 @@ import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;

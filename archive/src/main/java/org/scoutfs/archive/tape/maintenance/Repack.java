@@ -21,7 +21,7 @@ import org.scoutfs.archive.tape.jobs.NamedCopies;
 import org.scoutfs.archive.tape.jobs.TapeDamage;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;

@@ -28,7 +28,7 @@ import org.scoutfs.archive.tape.drives.CartridgeReader;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.drives.DriveWork;
 import org.scoutfs.archive.tape.layout.TapeStores;
-import org.scoutfs.cli.value.ByteSizes;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

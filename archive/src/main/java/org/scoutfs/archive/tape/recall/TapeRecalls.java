@@ -31,7 +31,7 @@ import org.scoutfs.archive.tape.recall.TapeOrder.Stop;
 import org.scoutfs.archive.tape.recall.TapeOrder.Tape;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;

@@ -42,7 +42,7 @@ import org.scoutfs.archive.tape.recall.TapeOrder.Spot;
 import org.scoutfs.archive.tape.recall.TapeOrder.Stop;
 import org.scoutfs.archive.tape.recall.TapeOrder.Tape;
 import org.scoutfs.archive.volume.VolumeIndexes;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.tape.cartridge.Address;

@@ -10,7 +10,7 @@ import org.scoutfs.archive.stage.OnlineReads;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Contents;

@@ -27,7 +27,7 @@ import org.scoutfs.archive.tape.drives.NoCartridgeException;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.cli.command.Failures;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

@@ -1,7 +1,0 @@
-/**
- * The mounts of this host: which there are, what their files in {@code /run/scoutfs} say, and where their devices are.
- */
-@NullMarked
-package org.scoutfs.cli.mounts;
-
-import org.jspecify.annotations.NullMarked;

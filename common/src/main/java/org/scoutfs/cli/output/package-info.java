@@ -1,9 +1,0 @@
-/**
- * What commands put out: records first, their form second. A command that lists or shows gives
- * {@link org.scoutfs.cli.output.Row}s to an {@link org.scoutfs.cli.output.Output}, which prints the text of each as the
- * reference does, or its fields in another form.
- */
-@NullMarked
-package org.scoutfs.cli.output;
-
-import org.jspecify.annotations.NullMarked;

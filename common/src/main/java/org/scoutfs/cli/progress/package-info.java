@@ -1,5 +1,0 @@
-/** What commands that may last longer than a second say meanwhile, on standard error. */
-@NullMarked
-package org.scoutfs.cli.progress;
-
-import org.jspecify.annotations.NullMarked;

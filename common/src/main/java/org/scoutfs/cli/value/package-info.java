@@ -1,5 +1,0 @@
-/** Values as people type and paste them: sizes, numbers, times and spans of time, and files up to a limit. */
-@NullMarked
-package org.scoutfs.cli.value;
-
-import org.jspecify.annotations.NullMarked;

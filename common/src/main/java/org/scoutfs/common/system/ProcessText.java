@@ -1,0 +1,150 @@
+package org.scoutfs.common.system;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.libc.NameText;
+
+/**
+ * What one process tells another, as text of {@link NameText}: its arguments and its environment are bytes, of which
+ * the JVM makes text as the locale says, so that names in another encoding are lost. Here they are not.
+ */
+public final class ProcessText {
+    private static final Path ARGUMENTS = Path.of("/proc/self/cmdline");
+    private static final Path ENVIRONMENT = Path.of("/proc/self/environ");
+
+    private ProcessText() {}
+
+    /** @param args as {@code main} got them */
+    public static String[] arguments(String... args) {
+        return arguments(args, ARGUMENTS);
+    }
+
+    /** The last words of the process's command line are those that {@code main} gets. */
+    static String[] arguments(String[] args, Path commandLine) {
+        if (Arrays.stream(args).allMatch(NameText::isAscii)) {
+            return args;
+        }
+        List<String> words = words(commandLine);
+        return words.size() <= args.length
+                ? args
+                : words.subList(words.size() - args.length, words.size()).toArray(String[]::new);
+    }
+
+    /** A variable of the environment that this process was started with; null if it is not set. */
+    public static @Nullable String environment(String name) {
+        return environment(name, System.getenv(name), ENVIRONMENT);
+    }
+
+    static @Nullable String environment(String name, @Nullable String value, Path environment) {
+        if (value == null || NameText.isAscii(value)) {
+            return value;
+        }
+        String start = name + "=";
+        return words(environment).stream()
+                .filter(word -> word.startsWith(start))
+                .map(word -> word.substring(start.length()))
+                .findFirst()
+                .orElse(value);
+    }
+
+    /** The words with which a process was started; none if it has ended. */
+    public static List<String> commandLine(long pid) {
+        return words(Path.of("/proc", Long.toString(pid), "cmdline"));
+    }
+
+    /** The variables with which a process was started, each as {@code NAME=VALUE}; none if it has ended. */
+    public static List<String> environment(long pid) {
+        return words(Path.of("/proc", Long.toString(pid), "environ"));
+    }
+
+    /** Each ends with a NUL. None where there is no /proc. */
+    private static List<String> words(Path file) {
+        byte[] bytes;
+        try {
+            bytes = Files.readAllBytes(file);
+        } catch (IOException e) {
+            return List.of();
+        }
+        List<String> words = new ArrayList<>();
+        int from = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            if (bytes[i] == 0) {
+                words.add(NameText.decode(Arrays.copyOfRange(bytes, from, i)));
+                from = i + 1;
+            }
+        }
+        return words;
+    }
+
+    /**
+     * A command line for {@link ProcessBuilder} that gives a program exactly these words. Those that the locale does
+     * not have are spelled out by a shell, which then becomes the program.
+     */
+    public static List<String> command(List<String> words) {
+        return command(words, List.of(), locale());
+    }
+
+    /** Starts a program with exactly these words, and with exactly this environment instead of that of this process. */
+    public static ProcessBuilder builder(List<String> words, Map<String, String> environment) {
+        return builder(words, environment, locale());
+    }
+
+    static ProcessBuilder builder(List<String> words, Map<String, String> environment, Charset locale) {
+        List<String> spelled = new ArrayList<>();
+        ProcessBuilder builder = new ProcessBuilder();
+        builder.environment().clear();
+        environment.forEach((name, value) -> {
+            boolean plain = isIn(locale, value);
+            if (!plain) {
+                spelled.add(name);
+            }
+            builder.environment().put(name, plain ? value : NameText.octal(value));
+        });
+        return builder.command(command(words, spelled, locale));
+    }
+
+    /** @param spelled variables whose values are spelled out */
+    static List<String> command(List<String> words, List<String> spelled, Charset locale) {
+        StringBuilder script = new StringBuilder();
+        // what follows a text keeps the shell from taking newlines off its end
+        for (String name : spelled) {
+            script.append("%1$s=$(printf \"$%1$s/\")\n%1$s=${%1$s%%/}\n".formatted(name));
+        }
+        StringBuilder program = new StringBuilder("exec");
+        List<String> plain = new ArrayList<>();
+        for (int i = 0; i < words.size(); i++) {
+            String word = words.get(i);
+            if (isIn(locale, word)) {
+                plain.add(word);
+                program.append(" \"${").append(i).append("}\"");
+            } else {
+                plain.add("");
+                script.append("w%d=$(printf '%s/')\n".formatted(i, NameText.octal(word)));
+                program.append(" \"${w").append(i).append("%/}\"");
+            }
+        }
+        if (script.isEmpty()) {
+            return words;
+        }
+        List<String> command =
+                new ArrayList<>(List.of("/bin/sh", "-c", script.append(program).toString()));
+        command.addAll(plain);
+        return command;
+    }
+
+    private static Charset locale() {
+        return Charset.forName(System.getProperty("sun.jnu.encoding"), Charset.defaultCharset());
+    }
+
+    /** Whether the JVM passes it on as it is. */
+    private static boolean isIn(Charset locale, String text) {
+        return NameText.isAscii(text) || Arrays.equals(NameText.encode(text), text.getBytes(locale));
+    }
+}

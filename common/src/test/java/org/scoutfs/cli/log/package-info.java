@@ -1,5 +1,0 @@
-/** Tests of the form of log lines and of where they go. */
-@NullMarked
-package org.scoutfs.cli.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -37,7 +37,7 @@ class AppFloorsTest {
             "common.ioctl archive.storage.s3",
             "common.mounts app.man app.print",
             "archive.store",
-            "app.control app.offline archive.catalog",
+            "app.control app.unmounted archive.catalog",
             "app.mount archive.volume",
             "archive.roster archive.record archive.ask archive.report archive.space",
             "archive.pool",

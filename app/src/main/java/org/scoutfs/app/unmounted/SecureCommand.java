@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -65,7 +65,7 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
     }
 
     @Command
-    abstract static class Change extends OfflineCommand {
+    abstract static class Change extends UnmountedCommand {
         @Option(
                 names = {"-F", "--offline"},
                 required = true,
@@ -83,8 +83,8 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
 
         @Override
         public final Integer call() throws FsException, IOException {
-            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_WRITE)) {
-                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_WRITE)) {
+                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
                 try {
                     out().println(line(superBlock, change(meta, superBlock)));
                 } catch (IOException e) {
@@ -113,7 +113,7 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
         }
 
         private String switchOn(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
-            OfflineDevices.requireUnused(meta, superBlock, "be made secure");
+            UnmountedDevices.requireUnused(meta, superBlock, "be made secure");
             writeNewSecret(meta);
             return "is now secure";
         }
@@ -139,7 +139,7 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
         @Override
         String change(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
             if (superBlock.isSecure()) {
-                OfflineDevices.requireUnused(meta, superBlock, "be made an open one");
+                UnmountedDevices.requireUnused(meta, superBlock, "be made an open one");
             } else if (SecretCopies.read(meta, superBlock.fsid()).secret() == null) {
                 AcceptanceBlock.write(meta, superBlock.fsid());
                 return "is open already";
@@ -166,7 +166,7 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             }
             // Only a mount cleans up after a crash, and without a secret there is none.
             if (SecretCopies.read(meta, superBlock.fsid()).secret() != null) {
-                OfflineDevices.requireUnused(meta, superBlock, "get a new secret");
+                UnmountedDevices.requireUnused(meta, superBlock, "get a new secret");
             }
             writeNewSecret(meta);
             warnIfExposed(metaPath, err());
@@ -187,8 +187,8 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
         public Integer call() throws FsException, IOException, InterruptedException {
             MountedDevices mount = MountedDevices.at(NameText.path(path.get()));
             try (BlockDevice meta =
-                    OfflineDevices.open("meta", mount.metaDevice(), Access.READ_WRITE, Sharing.SHARED)) {
-                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+                    UnmountedDevices.open("meta", mount.metaDevice(), Access.READ_WRITE, Sharing.SHARED)) {
+                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
                 if (superBlock.fsid() != Long.parseUnsignedLong(mount.fsid(), 16)) {
                     throw new FsException(
                             Errno.EINVAL,
@@ -211,11 +211,11 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             name = "status",
             description = "Say whether a volume is secure or open. It may be mounted.",
             footer = {"", "Example:", "  scoutfs secure status /dev/vg/meta"})
-    static final class Status extends OfflineCommand {
+    static final class Status extends UnmountedCommand {
         @Override
         public Integer call() throws FsException, IOException {
-            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_ONLY, Sharing.SHARED)) {
-                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_ONLY, Sharing.SHARED)) {
+                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
                 out().println(line(superBlock, superBlock.isSecure() ? "is secure" : "is open"));
                 if (superBlock.isSecure()) {
                     SecretCopies copies = SecretCopies.read(meta, superBlock.fsid());

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,7 +120,7 @@ class PrepareEmptyDataDeviceTest {
         Path copy = dir.resolve("copy.img");
         Images.file(dir, "copy.img", 64L << 30);
         try (var device = Images.open(copy)) {
-            OfflineDevices.writeSuper(device, Images.superBlock(images.meta()));
+            UnmountedDevices.writeSuper(device, Images.superBlock(images.meta()));
         }
 
         assertThat(prepare(images.meta(), images.meta()).err()).contains("are the same");

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs image /dev/vg/meta meta.img",
             "  scoutfs image --obscure /dev/vg/meta meta.img && tar -cSzf meta.tar.gz meta.img"
         })
-public final class ImageCommand extends OfflineCommand {
+public final class ImageCommand extends UnmountedCommand {
     @Parameters(index = "1", paramLabel = "FILE", description = "Write the copy into this file, which must not exist.")
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
     private Path file;
@@ -59,10 +59,10 @@ public final class ImageCommand extends OfflineCommand {
 
     @Override
     public Integer call() throws FsException, IOException {
-        try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_ONLY);
+        try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_ONLY);
                 Host host = Host.system()) {
             if (!offline) {
-                OfflineDevices.requireUnused(meta, "be copied");
+                UnmountedDevices.requireUnused(meta, "be copied");
             }
             create(meta.sizeBytes());
             // Also if the command is killed: a part of a copy is of no use.

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -75,7 +75,7 @@ record Images(Path meta, Path data) {
 
     static SuperBlock superBlock(Path path) throws FsException, IOException {
         try (BlockDevice device = open(path)) {
-            return OfflineDevices.readSuper("test", device);
+            return UnmountedDevices.readSuper("test", device);
         }
     }
 

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -121,14 +121,14 @@ class ChangeFormatVersionTest {
         assertThat(swapped.err()).isEqualTo("scoutfs: change-format-version failed: Invalid argument (22)\n");
         Path copy = Images.file(dir, "copy.img", 64L << 30);
         try (BlockDevice device = Images.open(copy)) {
-            OfflineDevices.writeSuper(device, Images.superBlock(images.meta()));
+            UnmountedDevices.writeSuper(device, Images.superBlock(images.meta()));
         }
         assertThat(change(images.meta(), copy, 2).out())
                 .isEqualTo("device argument #2 is not a data device (swap arguments?)\n");
         SuperBlock foreign = Images.superBlock(images.data());
         foreign.setUuid(new UUID(1, 2));
         try (BlockDevice device = Images.open(copy)) {
-            OfflineDevices.writeSuper(device, foreign);
+            UnmountedDevices.writeSuper(device, foreign);
         }
         InProcess.Result two = change(images.meta(), copy, 2);
         assertThat(two.exitCode()).isEqualTo(1);
@@ -156,7 +156,7 @@ class ChangeFormatVersionTest {
         SuperBlock data = Images.superBlock(images.data());
         data.setFormatVersion(2);
         try (BlockDevice device = Images.open(images.data())) {
-            OfflineDevices.writeSuper(device, data);
+            UnmountedDevices.writeSuper(device, data);
         }
         assertThatThrownBy(() -> images.mounted(mount -> {}))
                 .hasMessageContaining("format version is 1 on the metadata device, 2 on the data device");
@@ -199,7 +199,7 @@ class ChangeFormatVersionTest {
         }
         for (FaultDisk disk : List.of(meta, data)) {
             assertThat(disk.unflushedWrites()).isZero();
-            assertThat(OfflineDevices.readSuper("test", disk.crash()).formatVersion())
+            assertThat(UnmountedDevices.readSuper("test", disk.crash()).formatVersion())
                     .isEqualTo(2);
         }
     }

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs mkfs /dev/vg/meta /dev/vg/data -Q 0,10.0.0.1,42000 -Q 1,10.0.0.2,42000 -Q 2,10.0.0.3,42000",
             "  truncate -s 64G meta.img data.img && scoutfs mkfs meta.img data.img -Q 0,127.0.0.1,42000"
         })
-public final class MkfsCommand extends OfflineCommand {
+public final class MkfsCommand extends UnmountedCommand {
     @Parameters(index = "1", paramLabel = "DATA-DEVICE", description = "Put contents of files on this device.")
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
     private Path dataPath;

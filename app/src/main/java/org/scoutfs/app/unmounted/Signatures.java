@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.File;
 import java.io.IOException;
@@ -88,7 +88,7 @@ final class Signatures {
     /** @throws FsException EINVAL for an {@link UnfinishedDataDevice} */
     static void checkNoRestore(BlockDevice device) throws FsException, IOException {
         if (device.sizeBytes() >= VolumeLayout.SUPER_OFFSET + VolumeLayout.SMALL_BLOCK_SIZE
-                && BlockHeader.magic(OfflineDevices.superBytes(device), 0) == Magic.UNFINISHED) {
+                && BlockHeader.magic(UnmountedDevices.superBytes(device), 0) == Magic.UNFINISHED) {
             throw new FsException(
                     Errno.EINVAL,
                     device.name() + ": belongs to a volume whose restore has not finished",

@@ -10,6 +10,6 @@
  * Only {@code secure status} and {@code secure accept-open} work beside mounts.
  */
 @NullMarked
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import org.jspecify.annotations.NullMarked;

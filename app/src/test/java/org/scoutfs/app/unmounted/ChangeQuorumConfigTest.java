@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -96,8 +96,8 @@ class ChangeQuorumConfigTest {
         for (Path path : List.of(images.meta(), images.data())) {
             SuperBlock block = Images.superBlock(path);
             block.setQuorumConfig(block.quorumConfig().withSlot(0, new InetAddr(InetAddr.FAMILY_IPV6, PORT + 9, 0)));
-            try (BlockDevice device = OfflineDevices.open("some", path, Access.READ_WRITE)) {
-                OfflineDevices.writeSuper(device, block);
+            try (BlockDevice device = UnmountedDevices.open("some", path, Access.READ_WRITE)) {
+                UnmountedDevices.writeSuper(device, block);
             }
         }
         String meta = images.meta().toString();

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,7 +58,7 @@ public final class CheckCommands {
     public static final class Check extends Checking {
         @Override
         public Integer call() throws FsException, IOException {
-            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_ONLY);
+            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_ONLY);
                     BlockDevice data = openData();
                     Host host = Host.system()) {
                 if (!offline) {
@@ -66,7 +66,7 @@ public final class CheckCommands {
                         // A killed restore looks like a crashed mount, but no mount can recover it.
                         Signatures.checkNoRestore(data);
                     }
-                    OfflineDevices.requireUnused(meta, "be checked");
+                    UnmountedDevices.requireUnused(meta, "be checked");
                 }
                 CheckReport report = read(
                         "reading again to name what contradicts itself",
@@ -162,12 +162,12 @@ public final class CheckCommands {
                 throw mistake("--undo-file needs --apply");
             }
             try (BlockDevice meta =
-                            OfflineDevices.open("meta", metaPath, apply ? Access.READ_WRITE : Access.READ_ONLY);
+                            UnmountedDevices.open("meta", metaPath, apply ? Access.READ_WRITE : Access.READ_ONLY);
                     BlockDevice data = openData();
                     Host host = Host.system()) {
-                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
                 if (!offline) {
-                    OfflineDevices.requireUnused(
+                    UnmountedDevices.requireUnused(
                             meta,
                             superBlock,
                             "be repaired, or --offline be given if no host has it mounted and it cannot be mounted");
@@ -209,10 +209,10 @@ public final class CheckCommands {
 
         private int undo(Path file) throws FsException, IOException {
             UndoFile changes = UndoFile.open(file);
-            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_WRITE)) {
+            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_WRITE)) {
                 // That on the device may be torn.
                 if (!offline) {
-                    OfflineDevices.requireUnused(
+                    UnmountedDevices.requireUnused(
                             meta, changes.superBlock(), "take back a repair, or --offline be given as for the repair");
                 }
                 changes.undo(meta);
@@ -305,7 +305,7 @@ public final class CheckCommands {
 
     /** A command that checks all structures of a volume that no host has mounted. */
     @Command
-    abstract static class Checking extends OfflineCommand {
+    abstract static class Checking extends UnmountedCommand {
         /** Exit code as fsck(8) has it: errors are left uncorrected. */
         static final int PROBLEMS = 4;
 
@@ -346,7 +346,7 @@ public final class CheckCommands {
 
         /** Null if none was given. */
         final @Nullable BlockDevice openData() throws FsException {
-            return dataPath == null ? null : OfflineDevices.open("data", dataPath, Access.READ_ONLY);
+            return dataPath == null ? null : UnmountedDevices.open("data", dataPath, Access.READ_ONLY);
         }
 
         /** @param again what it does when it reads the volume once more */

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** A command on the devices of a volume that no host has mounted. */
 @Command
-abstract class OfflineCommand extends CommandWithHelp implements Callable<Integer> {
+abstract class UnmountedCommand extends CommandWithHelp implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "META-DEVICE", description = "Name the volume's metadata device.")
     @SuppressWarnings("NullAway.Init") // picocli sets it before call
     Path metaPath;

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,7 +42,7 @@ public final class SuperBlockCommands {
                 "  scoutfs change-quorum-config -F -Q 0,10.0.0.1,42000 -Q 1,10.0.0.2,42000 -Q 2,10.0.0.3,42000"
                         + " /dev/vg/meta"
             })
-    public static final class QuorumConfigChange extends OfflineCommand {
+    public static final class QuorumConfigChange extends UnmountedCommand {
         @Option(
                 names = {"-Q", "--quorum-slot"},
                 required = true,
@@ -68,8 +68,8 @@ public final class SuperBlockCommands {
         @Override
         public Integer call() throws FsException, IOException {
             List<QuorumSlot> slots = QuorumSlotText.parseAll(commandLine(), slotTexts);
-            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_WRITE)) {
-                SuperBlock now = OfflineDevices.readMetaSuper(meta);
+            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_WRITE)) {
+                SuperBlock now = UnmountedDevices.readMetaSuper(meta);
                 for (int slot : lost) {
                     if (slot < 0
                             || slot >= VolumeLayout.QUORUM_SLOTS
@@ -78,11 +78,11 @@ public final class SuperBlockCommands {
                                 + " is no slot of the volume: 'scoutfs quorum status' lists them");
                     }
                 }
-                OfflineDevices.requireUnused(meta, now, "change the quorum config", Set.copyOf(lost));
+                UnmountedDevices.requireUnused(meta, now, "change the quorum config", Set.copyOf(lost));
                 StaleSlots.close(meta, now);
                 now.setQuorumConfig(
                         QuorumSlotText.config(slots, now.quorumConfig().version() + 1));
-                OfflineDevices.writeSuper(meta, now);
+                UnmountedDevices.writeSuper(meta, now);
                 new VolumeSummary(out(), "Successfully changed quorum config for scoutfs filesystem:")
                         .metaDevice(metaPath)
                         .ids(now.fsid(), now.uuid())
@@ -108,7 +108,7 @@ public final class SuperBlockCommands {
                 "Example:",
                 "  scoutfs change-format-version -F -V 2 /dev/vg/meta /dev/vg/data"
             })
-    public static final class FormatVersionChange extends OfflineCommand {
+    public static final class FormatVersionChange extends UnmountedCommand {
         @Parameters(index = "1", paramLabel = "DATA-DEVICE", description = "Name the volume's data device.")
         @SuppressWarnings("NullAway.Init") // picocli sets it before call
         private Path dataPath;
@@ -131,10 +131,10 @@ public final class SuperBlockCommands {
         @Override
         public Integer call() throws FsException, IOException {
             requireSupported(formatVersion);
-            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_WRITE);
-                    BlockDevice data = OfflineDevices.open("data", dataPath, Access.READ_WRITE)) {
+            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_WRITE);
+                    BlockDevice data = UnmountedDevices.open("data", dataPath, Access.READ_WRITE)) {
                 if (apply(meta, data, formatVersion, out())) {
-                    SuperBlock now = OfflineDevices.readSuper("meta", meta);
+                    SuperBlock now = UnmountedDevices.readSuper("meta", meta);
                     new VolumeSummary(out(), "Successfully updated format version for scoutfs filesystem:", 22)
                             .devices(metaPath, dataPath)
                             .ids(now.fsid(), now.uuid())
@@ -155,8 +155,8 @@ public final class SuperBlockCommands {
          *     while it may be in use
          */
         static boolean apply(BlockDevice meta, BlockDevice data, long version, PrintWriter out) throws FsException {
-            SuperBlock metaSuper = OfflineDevices.readSuper("meta", meta);
-            SuperBlock dataSuper = OfflineDevices.readSuper("data", data);
+            SuperBlock metaSuper = UnmountedDevices.readSuper("meta", meta);
+            SuperBlock dataSuper = UnmountedDevices.readSuper("data", data);
             if (metaSuper.formatVersion() == version && dataSuper.formatVersion() == version) {
                 out.println("both metadata and data device format version are already " + version + ", nothing to do.");
                 return false;
@@ -168,11 +168,11 @@ public final class SuperBlockCommands {
                                 + dataSuper.formatVersion() + " to Format Version: " + version + " is not allowed");
                 throw new FsException(Errno.EPERM);
             }
-            OfflineDevices.requireUnused(meta, metaSuper, "change the format version");
+            UnmountedDevices.requireUnused(meta, metaSuper, "change the format version");
             dataSuper.setFormatVersion(version);
-            OfflineDevices.writeSuper(data, dataSuper);
+            UnmountedDevices.writeSuper(data, dataSuper);
             metaSuper.setFormatVersion(version);
-            OfflineDevices.writeSuper(meta, metaSuper);
+            UnmountedDevices.writeSuper(meta, metaSuper);
             return true;
         }
 
@@ -211,7 +211,7 @@ public final class SuperBlockCommands {
                 "  scoutfs prepare-empty-data-device --check /dev/vg/meta /dev/new   and would this device do?",
                 "  scoutfs prepare-empty-data-device /dev/vg/meta /dev/new"
             })
-    public static final class EmptyDataDevice extends OfflineCommand {
+    public static final class EmptyDataDevice extends UnmountedCommand {
         @Parameters(
                 index = "1",
                 arity = "0..1",
@@ -239,9 +239,9 @@ public final class SuperBlockCommands {
                 requireOther(newData);
             }
             Access access = checkOnly ? Access.READ_ONLY : Access.READ_WRITE;
-            try (BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_ONLY);
-                    BlockDevice data = newData == null ? null : OfflineDevices.open("data", newData, access)) {
-                SuperBlock superBlock = OfflineDevices.readMetaSuper(meta);
+            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_ONLY);
+                    BlockDevice data = newData == null ? null : UnmountedDevices.open("data", newData, access)) {
+                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
                 try {
                     requirePossible(meta, superBlock, data);
                 } catch (FsException e) {
@@ -274,9 +274,9 @@ public final class SuperBlockCommands {
          */
         private void requirePossible(BlockDevice meta, SuperBlock superBlock, @Nullable BlockDevice data)
                 throws FsException, IOException {
-            OfflineDevices.requireUnused(meta, superBlock, "determine if the data device is empty.");
+            UnmountedDevices.requireUnused(meta, superBlock, "determine if the data device is empty.");
             List<String> problems = new ArrayList<>();
-            long used = OfflineDevices.usedDataBlocks(meta, superBlock);
+            long used = UnmountedDevices.usedDataBlocks(meta, superBlock);
             if (used != 0) {
                 problems.add("Data block allocator metadata shows "
                         + VolumeSummary.blocks(used, VolumeLayout.SMALL_BLOCK_SIZE)
@@ -314,7 +314,7 @@ public final class SuperBlockCommands {
         /** The super block that a device has by now; null if there is none. */
         private static @Nullable SuperBlock present(BlockDevice device) throws FsException {
             try {
-                MemorySegment block = OfflineDevices.superBytes(device);
+                MemorySegment block = UnmountedDevices.superBytes(device);
                 return BlockHeader.magic(block, 0) == Magic.SUPER ? SuperBlock.read(block, 0) : null;
             } catch (IOException e) {
                 throw new FsException(Errno.EIO, "cannot read the new data device: " + e.getMessage(), e);
@@ -331,7 +331,7 @@ public final class SuperBlockCommands {
             } catch (IOException e) {
                 throw new FsException(Errno.EIO, "cannot clear the new data device: " + e.getMessage(), e);
             }
-            OfflineDevices.writeSuper(data, superBlock.replacementForDataDevice(superBlock.totalDataBlocks()));
+            UnmountedDevices.writeSuper(data, superBlock.replacementForDataDevice(superBlock.totalDataBlocks()));
         }
     }
 }

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,5 +1,5 @@
 /** Tests of the commands on volumes that nobody has mounted, on image files and on disks that fail. */
 @NullMarked
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,7 +32,7 @@ class RepairCommandTest {
         long right = broken.inodeCount();
         broken.setInodeCount(right + 3);
         try (BlockDevice device = Images.open(images.meta())) {
-            OfflineDevices.writeSuper(device, broken);
+            UnmountedDevices.writeSuper(device, broken);
         }
 
         InProcess.Result plan = InProcess.run("repair", meta, data);

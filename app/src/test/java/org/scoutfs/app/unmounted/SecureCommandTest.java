@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -114,7 +114,7 @@ class SecureCommandTest {
         SuperBlock broken = Images.superBlock(meta);
         broken.setInodeCount(7);
         try (BlockDevice device = Images.open(meta)) {
-            OfflineDevices.writeSuper(device, broken);
+            UnmountedDevices.writeSuper(device, broken);
         }
         damage(14);
         Path undo = dir.resolve("undo");

@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -33,10 +33,10 @@ public final class UnfinishedDataDevice implements BlockDevice {
 
     /** Mounts what {@link MkfsCommand#unfinished} has made. */
     public static Mount mount(Host host, Path metaPath, Path dataPath, MountOptions options) throws FsException {
-        BlockDevice meta = OfflineDevices.open("meta", metaPath, Access.READ_WRITE, Sharing.SHARED);
+        BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_WRITE, Sharing.SHARED);
         BlockDevice data;
         try {
-            data = OfflineDevices.open("data", dataPath, Access.READ_WRITE, Sharing.SHARED);
+            data = UnmountedDevices.open("data", dataPath, Access.READ_WRITE, Sharing.SHARED);
         } catch (FsException e) {
             try {
                 meta.close();
@@ -50,8 +50,8 @@ public final class UnfinishedDataDevice implements BlockDevice {
 
     /** Makes it a volume for all; stable on return. The two blocks differ in one sector, so the write cannot tear. */
     public static void finish(Path dataPath) throws FsException {
-        try (BlockDevice data = OfflineDevices.open("data", dataPath, Access.READ_WRITE, Sharing.SHARED)) {
-            data.write(VolumeLayout.SUPER_OFFSET, OfflineDevices.superBytes(new UnfinishedDataDevice(data)));
+        try (BlockDevice data = UnmountedDevices.open("data", dataPath, Access.READ_WRITE, Sharing.SHARED)) {
+            data.write(VolumeLayout.SUPER_OFFSET, UnmountedDevices.superBytes(new UnfinishedDataDevice(data)));
             data.flush();
         } catch (IOException e) {
             throw new FsException(Errno.EIO, "cannot write the super block of the data device: " + Reason.of(e), e);
@@ -60,8 +60,8 @@ public final class UnfinishedDataDevice implements BlockDevice {
 
     /** Whether a path is the data device of a volume that was never finished. */
     public static boolean isUnfinished(Path dataPath) {
-        try (BlockDevice data = OfflineDevices.open("data", dataPath, Access.READ_ONLY, Sharing.SHARED)) {
-            return isSuper(VolumeLayout.SUPER_OFFSET, OfflineDevices.superBytes(data), Magic.UNFINISHED);
+        try (BlockDevice data = UnmountedDevices.open("data", dataPath, Access.READ_ONLY, Sharing.SHARED)) {
+            return isSuper(VolumeLayout.SUPER_OFFSET, UnmountedDevices.superBytes(data), Magic.UNFINISHED);
         } catch (FsException | IOException e) {
             // The command that formats the device says what is wrong with it.
             return false;

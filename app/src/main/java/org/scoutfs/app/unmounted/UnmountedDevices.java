@@ -1,4 +1,4 @@
-package org.scoutfs.app.offline;
+package org.scoutfs.app.unmounted;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -35,10 +35,10 @@ import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.Host;
 
 /** The devices of a volume at rest, which this process has for itself: what they say, and whether they are in use. */
-final class OfflineDevices {
+final class UnmountedDevices {
     private static final long CACHE_BYTES = 16L << 20;
 
-    private OfflineDevices() {}
+    private UnmountedDevices() {}
 
     /**
      * Opens a device that nobody else has open; the caller closes it.

@@ -1,6 +1,6 @@
 /**
  * Numbers and structures of the private ioctls (spec/interfaces/ioctls.md), on floor 12. {@code fuse.ioctl} answers
- * them, {@code cli.ioctl} sends them. Nothing here has state or makes a system call.
+ * them, {@code common.ioctl} sends them. Nothing here has state or makes a system call.
  */
 @NullMarked
 package org.scoutfs.ioctl;

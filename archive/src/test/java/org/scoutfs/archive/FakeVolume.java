@@ -7,6 +7,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,14 +18,21 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
+import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.device.Access;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;
+import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
 /**
  * A volume in memory, with the rules of spec/filesystem/inode-index.md#walking-the-index and spec/filesystem/archive.md
@@ -84,6 +92,7 @@ public final class FakeVolume implements Volume {
 
         public boolean named = true;
         public boolean executed;
+        public boolean fifo;
 
         public int blocks() {
             return (bytes.length + BLOCK - 1) / BLOCK;
@@ -92,7 +101,7 @@ public final class FakeVolume implements Volume {
 
     public final Map<Long, Inode> inodes = new TreeMap<>();
     public final TreeSet<Waiting> waiting =
-            new TreeSet<>(java.util.Comparator.comparingLong(Waiting::ino).thenComparingLong(Waiting::block));
+            new TreeSet<>(Comparator.comparingLong(Waiting::ino).thenComparingLong(Waiting::block));
     public final List<Long> failedBlocks = new ArrayList<>();
     public final List<Long> stagedOffsets = new ArrayList<>();
     /** What became holes when it came back. */
@@ -219,7 +228,7 @@ public final class FakeVolume implements Volume {
                 found.add(new SeqEntry(inode.seq, ino));
             }
         });
-        found.sort(java.util.Comparator.comparingLong(SeqEntry::seq));
+        found.sort(Comparator.comparingLong(SeqEntry::seq));
         return found.subList(0, Math.min(limit, found.size()));
     }
 
@@ -343,6 +352,83 @@ public final class FakeVolume implements Volume {
 
     @Override
     public void close() {}
+
+    @Override
+    public VolumeIndexes indexes() {
+        return new Indexes();
+    }
+
+    /** Files have no names here, a FIFO has no facts, and there are no totals. */
+    private final class Indexes implements VolumeIndexes {
+        @Override
+        public List<SeqEntry> changedInodes(SeqEntry first, int limit) throws FsException {
+            return changed(first, limit);
+        }
+
+        @Override
+        public List<FileFacts> facts(List<Long> inos, boolean withLinks, Failed failed) throws FsException {
+            checkAlive();
+            List<FileFacts> all = new ArrayList<>();
+            for (long ino : inos) {
+                Inode inode = ino == ROOT ? root : inodes.get(ino);
+                if (inode == null || inode.fifo) {
+                    continue;
+                }
+                try (VolumeFile file = open(ino, Access.READ)) {
+                    VolumeFile.State state = file.state();
+                    Map<String, String> attributes = new TreeMap<>(inode.moreRecords);
+                    attributes.compute(ArchiveStore.RECORD, (_, _) -> inode.record);
+                    all.add(state.toFacts(ino, attributes));
+                } catch (FsException e) {
+                    checkAlive();
+                    if (!Volume.isGone(e)) {
+                        failed.at(ino, e);
+                    }
+                }
+            }
+            return all;
+        }
+
+        @Override
+        public void change(List<AttributeChange> changes, Failed failed) throws FsException {
+            checkAlive();
+            for (AttributeChange change : changes) {
+                Inode inode = change.ino() == ROOT ? root : inodes.get(change.ino());
+                if (inode != null) {
+                    inode.moreRecords.compute(change.name(), (_, _) -> change.value());
+                }
+            }
+        }
+
+        @Override
+        public List<XattrIndexEntry> index(XattrIndexEntry first, XattrIndexEntry last, int limit) {
+            Comparator<XattrIndexEntry> order = Comparator.comparingInt(XattrIndexEntry::major)
+                    .thenComparing(XattrIndexEntry::minor, Long::compareUnsigned)
+                    .thenComparing(XattrIndexEntry::ino, Long::compareUnsigned);
+            return inodes.keySet().stream()
+                    .flatMap(ino -> inode(ino).moreRecords.keySet().stream()
+                            .map(IndexMark::parse)
+                            .filter(Objects::nonNull)
+                            .map(mark -> new XattrIndexEntry(mark.kind().major(), mark.minor(), ino)))
+                    .filter(entry -> order.compare(first, entry) <= 0 && order.compare(entry, last) <= 0)
+                    .sorted(order)
+                    .limit(limit)
+                    .toList();
+        }
+
+        @Override
+        public List<XattrTotal> totals(long a, long b, long c, int limit) {
+            return List.of();
+        }
+
+        @Override
+        public void refresh() {}
+
+        @Override
+        public List<FileCalls.Entry> entries(long directory, long offset) {
+            return List.of();
+        }
+    }
 
     private final class File implements VolumeFile {
         private final long ino;

@@ -316,8 +316,8 @@ public final class EmbeddedVolume implements Volume {
     }
 
     @Override
-    public @Nullable VolumeIndexes indexes() throws FsException {
-        return mount.formatVersion() < 2 ? null : new EmbeddedIndexes(vfs);
+    public VolumeIndexes indexes() throws FsException {
+        return new EmbeddedIndexes(vfs);
     }
 
     @Override

@@ -58,11 +58,8 @@ public final class MountedVolume implements Volume {
     private final StatfsMore ids;
     private final FileBatches batches;
 
-    /**
-     * Whether the volume is known to have indexes. This is cached, because the format cannot change while it is
-     * mounted, and asking takes the lock of the root.
-     */
-    private volatile boolean hasIndexes;
+    /** Whether {@link #requireSupport} has passed. This is cached, because asking takes the lock of the root. */
+    private volatile boolean supported;
 
     /**
      * Opens the volume that is mounted at a path.
@@ -81,6 +78,22 @@ public final class MountedVolume implements Volume {
                     e.errno(),
                     "no ScoutFS volume is mounted at '" + path + "'; 'scoutfs mounts' shows where they are",
                     e);
+        }
+    }
+
+    /**
+     * Opens a volume for the archive or the quota service, and refuses one on which they cannot work.
+     *
+     * @throws FsException as the constructor and {@link #indexes} do
+     */
+    public static MountedVolume supported(String path) throws FsException {
+        MountedVolume volume = new MountedVolume(path);
+        try {
+            volume.indexes();
+            return volume;
+        } catch (FsException e) {
+            volume.root.close();
+            throw e;
         }
     }
 
@@ -366,18 +379,25 @@ public final class MountedVolume implements Volume {
     }
 
     @Override
-    public @Nullable VolumeIndexes indexes() throws FsException {
+    public VolumeIndexes indexes() throws FsException {
+        if (!supported) {
+            requireSupport();
+            supported = true;
+        }
+        return new MountedIndexes(this, root, batches);
+    }
+
+    private void requireSupport() throws FsException {
         try {
-            if (!hasIndexes) {
-                root.getAttrX(ArchiveFiles.ATTR_PROJECT_ID);
-                hasIndexes = true;
-            }
-            return new MountedIndexes(this, root, batches);
+            root.getAttrX(ArchiveFiles.ATTR_PROJECT_ID);
         } catch (FsException e) {
-            if (IoctlFile.UNKNOWN.contains(e.errno())) {
-                return null;
+            if (!IoctlFile.UNKNOWN.contains(e.errno())) {
+                throw e;
             }
-            throw e;
+            throw new FsException(
+                    Errno.EOPNOTSUPP,
+                    "the archive needs format version 2: unmount the volume on all hosts, and run"
+                            + " 'scoutfs change-format-version -F META DATA'; all archived and released files stay");
         }
     }
 

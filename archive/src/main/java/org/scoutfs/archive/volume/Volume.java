@@ -290,12 +290,12 @@ public interface Volume extends AutoCloseable {
     }
 
     /**
-     * Returns the volume's indexes, or null on a volume of format version 1, which has no rules, pins or requests of
-     * users.
+     * Returns the volume's indexes.
+     *
+     * @throws FsException EOPNOTSUPP, with the step that helps, on a volume of format version 1 and on a mount that
+     *     lacks the archive's calls
      */
-    default @Nullable VolumeIndexes indexes() throws FsException {
-        return null;
-    }
+    VolumeIndexes indexes() throws FsException;
 
     /**
      * Returns the mailbox for users' questions, or null for a volume that this process has mounted itself, where no

@@ -12,7 +12,9 @@ import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.RecallLane;
 import org.scoutfs.archive.stage.RecallQueue;
@@ -78,6 +80,53 @@ public final class TestContexts {
                         .filter(store -> store.location().equals(place))
                         .findFirst()
                         .orElseThrow(() -> new IOException(place + " is not mounted")));
+    }
+
+    /** Opens stores that a test holds. They stay usable when an agent closes them. */
+    public static StoreOpener.Places places(List<ArchiveStore> stores) {
+        return place -> stores.stream()
+                .filter(store -> store.location().equals(place))
+                .findFirst()
+                .orElseThrow(() -> new IOException(place + " is not mounted"));
+    }
+
+    /** Returns the change that makes the agents follow a policy and a settle time. */
+    public static ArchiveSettings.Change policy(ReleasePolicy policy, long settleSeconds) {
+        return settings -> settings.with(Setting.RELEASE_AFTER, policy.afterSeconds())
+                .with(Setting.HIGH_WATER, (long) policy.highPercent())
+                .with(Setting.LOW_WATER, (long) policy.lowPercent())
+                .with(Setting.KEEP, policy.keepYields() ? null : policy.keepSeconds())
+                .with(Setting.SETTLE, settleSeconds);
+    }
+
+    /** Returns an opener that first adds those stores to the volume which it lacks, and changes its settings. */
+    public static Agent.Opener withSettings(
+            Agent.Opener opener, Host host, List<ArchiveStore> stores, ArchiveSettings.Change change) {
+        return path -> {
+            Volume volume = opener.open(path);
+            ArchiveSettings.change(volume, host.clock(), settings -> {
+                for (ArchiveStore store : stores) {
+                    settings = settings.withKnown(
+                            store.id(),
+                            store.location(),
+                            host.clock().wallTime().seconds());
+                }
+                return change.apply(settings);
+            });
+            return volume;
+        };
+    }
+
+    /** Returns an agent without drives, whose volume gets these stores and settings and releases onto one copy. */
+    public static Agent agent(
+            List<ArchiveStore> stores,
+            ArchiveSettings.Change change,
+            AgentOptions options,
+            Host host,
+            AgentLog log,
+            Agent.Opener opener) {
+        Agent.Opener prepared = withOneCopy(withSettings(opener, host, stores, change), host);
+        return new Agent(places(stores), options, host, log, prepared, (_, _, _) -> Devices.NONE);
     }
 
     /** Returns an agent without drives, which releases onto one copy. */

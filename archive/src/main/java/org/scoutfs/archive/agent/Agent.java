@@ -6,6 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.release.CopiesUpgrade;
 import org.scoutfs.archive.report.AgentLog;
@@ -67,6 +68,16 @@ public final class Agent {
         INCOMPLETE,
         /** The session has ended so that a new one can start at once on the same mount. */
         RENEWED
+    }
+
+    public Agent(
+            StoreOpener.Places places,
+            AgentOptions options,
+            Host host,
+            AgentLog log,
+            Opener opener,
+            Devices.Factory devices) {
+        this(new AgentStores(List.of(), places), options, host, log, opener, devices);
     }
 
     /**

@@ -80,6 +80,20 @@ public record AgentOptions(
                 true);
     }
 
+    public AgentOptions(
+            String path,
+            boolean stageOnly,
+            boolean once,
+            boolean dryRun,
+            int copies,
+            int stages,
+            long intervalMs,
+            long pollMs,
+            long catalogMs,
+            boolean recalls) {
+        this(path, Map.of(), stageOnly, once, dryRun, copies, stages, intervalMs, pollMs, catalogMs, recalls);
+    }
+
     private long value(Setting setting, ArchiveSettings settings) {
         return given.getOrDefault(setting, settings.value(setting));
     }

@@ -306,7 +306,15 @@ public record ArchiveSettings(
                 .orElse(this);
     }
 
-    private String unusedName(String place) {
+    /** Returns these settings with a store that they lack added as active, and named after its place. */
+    public ArchiveSettings withKnown(long id, String place, long nowSeconds) {
+        return store(id) != null
+                ? this
+                : with(new KnownStore(id, unusedName(place), place, KnownStore.State.ACTIVE, 0, nowSeconds));
+    }
+
+    /** Returns a name that no store has yet, made from the last part of a place. */
+    public String unusedName(String place) {
         String last = Storages.withoutOptions(place).replaceAll("/+$", "").replaceAll(".*/", "");
         String plain = last.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[._-]+", "");
         String base = plain.isEmpty() ? "store" : plain.substring(0, Math.min(plain.length(), 28));

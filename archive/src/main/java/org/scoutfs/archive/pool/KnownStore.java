@@ -68,6 +68,11 @@ public record KnownStore(
         }
     }
 
+    /** Creates the entry for a store without limits on its traffic, and whose key is not known. */
+    public KnownStore(long id, String name, String place, State state, long heir, long sinceSeconds) {
+        this(id, name, place, state, false, heir, sinceSeconds, Traffic.UNLIMITED, KnownKey.NONE, 0);
+    }
+
     /** Creates the entry for a store without limits on its traffic. */
     public KnownStore(long id, String name, String place, State state, boolean learned, long heir, long sinceSeconds) {
         this(id, name, place, state, learned, heir, sinceSeconds, Traffic.UNLIMITED);

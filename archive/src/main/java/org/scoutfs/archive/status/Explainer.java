@@ -29,6 +29,10 @@ public final class Explainer implements Answerer {
         this.own = own;
     }
 
+    public Explainer(ArchiveContext context, Predicate<ArchiveStore> isFailing) {
+        this(context, isFailing, () -> new AgentDefaults(0, -1, 101));
+    }
+
     @Override
     public String kind() {
         return KIND;

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.LastingCopies;
 import org.scoutfs.archive.rules.AgentDefaults;
@@ -49,8 +51,8 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
      * the agent from it.
      */
     public static Explanation of(
-            FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
-        Plan plan = applyObstacles(plan(file, stores, defaults, now), file, obstacles, defaults);
+            FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, ArchiveSettings settings, long now) {
+        Plan plan = applyObstacles(plan(file, stores, settings, now), file, obstacles, settings);
         if (obstacles.down().isEmpty()
                 && !file.hasDamagedCopy()
                 && obstacles.damaged().isEmpty()) {
@@ -69,7 +71,16 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 text);
     }
 
-    private static Plan plan(FileStatus file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
+    public static Explanation of(
+            FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
+        ArchiveSettings settings = ArchiveSettings.NONE
+                .with(Setting.SETTLE, defaults.settleSeconds())
+                .with(Setting.RELEASE_AFTER, defaults.afterSeconds())
+                .with(Setting.HIGH_WATER, (long) defaults.highPercent());
+        return of(file, stores, obstacles, settings, now);
+    }
+
+    private static Plan plan(FileStatus file, List<ArchiveStore> stores, ArchiveSettings settings, long now) {
         if (file.state().offline() > 0
                 && !file.facts().marks(IndexMark.Kind.STAGE).isEmpty()) {
             return new Plan(
@@ -93,8 +104,8 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                     "it does not have the SHA-256 in " + FileFacts.GIVEN_SUM + "; correct or remove that attribute");
         }
         return file.isInAllStores()
-                ? release(file.ruled(), stores, defaults, now)
-                : archive(file, stores, defaults, now);
+                ? release(file.ruled(), stores, settings, now)
+                : archive(file, stores, settings, now);
     }
 
     private static Plan withOutlooks(Plan plain, FileStatus file, List<ArchiveStore> stores, long now) {
@@ -120,7 +131,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 .toList();
     }
 
-    private static Plan applyObstacles(Plan plan, FileStatus file, Obstacles obstacles, AgentDefaults defaults) {
+    private static Plan applyObstacles(Plan plan, FileStatus file, Obstacles obstacles, ArchiveSettings settings) {
         List<Long> sound = storesWithUsableCopy(file, obstacles);
         boolean staging = plan.step() == Step.STAGE;
         boolean lost = sound.isEmpty() && file.state().offline() > 0;
@@ -155,17 +166,18 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 ? new Plan(
                         plan.step(),
                         0,
-                        "waits for room on the data device" + (defaults.highPercent() <= 100 ? ROOM_COMES : ""),
+                        "waits for room on the data device"
+                                + (settings.value(Setting.HIGH_WATER) <= 100 ? ROOM_COMES : ""),
                         Plan.Hold.ROOM)
                 : plan;
     }
 
-    private static Plan archive(FileStatus file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
+    private static Plan archive(FileStatus file, List<ArchiveStore> stores, ArchiveSettings settings, long now) {
         if (!stores.stream().map(ArchiveStore::id).toList().containsAll(file.wanted())) {
             return Plan.nothing("it needs a copy in a store that the agent does not have", Plan.Hold.TROUBLE);
         }
         boolean recorded = stores.stream().anyMatch(store -> ArchiveRecord.of(file.facts(), store) != null);
-        long wait = new CopyOptions(defaults.settleSeconds(), false, 1)
+        long wait = new CopyOptions(settings.value(Setting.SETTLE), false, 1)
                 .waitSeconds(file.rule().settleSeconds(), file.state(), recorded);
         long when = Math.max(now, Math.min(now, file.facts().ctime().seconds()) + wait);
         return new Plan(
@@ -174,7 +186,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 "archived " + describeDelay(when - now) + (when > now ? ", if it does not change" : ""));
     }
 
-    private static Plan release(RuledFile file, List<ArchiveStore> stores, AgentDefaults defaults, long now) {
+    private static Plan release(RuledFile file, List<ArchiveStore> stores, ArchiveSettings settings, long now) {
         Rule rule = file.rule();
         if (file.state().online() == 0) {
             return Plan.nothing(OFFLINE);
@@ -188,9 +200,9 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
         boolean pinned = file.pinnedUntil() > now;
         String pin = pinned ? "; its pin ends " + describeDelay(file.pinnedUntil() - now) : "";
         String stub = rule.stub().equals(Stub.NONE) ? "" : "; its stub stays online";
-        String forSpace = "when the data device is " + defaults.highPercent() + " % full";
-        boolean watermark = defaults.highPercent() <= 100;
-        long age = rule.releaseAfter(defaults.afterSeconds());
+        String forSpace = "when the data device is " + settings.value(Setting.HIGH_WATER) + " % full";
+        boolean watermark = settings.value(Setting.HIGH_WATER) <= 100;
+        long age = rule.releaseAfter(settings.value(Setting.RELEASE_AFTER));
         if (!pinned && !file.facts().marks(IndexMark.Kind.RELEASE).isEmpty()) {
             return new Plan(Step.RELEASE, now, "released soon, on request" + stub);
         }

@@ -125,7 +125,7 @@ final class StoreWatch {
     }
 
     private void check(Stamp stamp) throws FsException {
-        boolean probes = suspect || !view.problem().isEmpty();
+        boolean probes = suspect || !view.problem().isEmpty() || store.version() < ArchiveStore.VERSION;
         suspect = false;
         firstStamp = Objects.requireNonNullElse(firstStamp, stamp.name());
         StoreView.Access access;
@@ -163,9 +163,11 @@ final class StoreWatch {
                 : StoreView.Access.REPLICA;
     }
 
+    /** Raises the store's version, too. That must not wait for the role, which a program that it stops may have. */
     private String whyNotWritable() {
         try {
             if (writes) {
+                store.raiseVersion();
                 store.stamps().probe(context.stores().host().random().nextLong());
             }
             return "";

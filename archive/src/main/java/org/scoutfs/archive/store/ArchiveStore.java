@@ -45,15 +45,15 @@ public final class ArchiveStore implements AutoCloseable {
     /** The size of each part of an object, except the last part. */
     public static final int PART_BYTES = 4 << 20;
 
-    /** The highest version to which a store in a directory or a bucket is raised. */
-    public static final int VERSION = StoreHeader.BLOCKS;
+    /** The version of the stores that this program makes, and to which it {@linkplain #raiseVersion raises} others. */
+    public static final int VERSION = 8;
 
     /** The first store version in which prune may {@linkplain MovedObjects move} copies to other packs. */
-    public static final int MOVES_VERSION = StoreHeader.MOVABLE;
+    public static final int MOVES_VERSION = 4;
 
     /**
-     * The name of the record attribute for stores of version 1 and 2. Later stores append their id, so that a file can
-     * have records for several stores.
+     * The name of the record attribute for stores with the layout {@code files}. The others append their id, so that a
+     * file can have records for several stores.
      */
     public static final String RECORD = "scoutfs.hide.archive";
 
@@ -112,30 +112,23 @@ public final class ArchiveStore implements AutoCloseable {
         this.statuses = new AgentStatuses(storage, uses, List.of(reads, staged.times()));
         this.damage = new DamageNotes(storage);
         Path root = storage.directory();
-        this.kind = header.version() == StoreHeader.TAPE ? kind(header.version()) : null;
+        this.kind = header.kind() == StoreHeader.Kind.TAPE
+                ? ServiceLoader.load(LayoutKind.class, LayoutKind.class.getClassLoader())
+                        .findFirst()
+                        .orElseThrow()
+                : null;
         this.reserve = kind == null ? reserve : Reserve.NONE;
         this.domain = findDomain(bare, kind == null ? null : new FailureDomain("cartridges " + header.id()));
         if (kind != null) {
             this.layout = kind.open(storage, header.id());
-        } else if (header.version() < StoreHeader.PACKED && root != null) {
-            this.layout = new FileLayout(
-                    storage,
-                    root,
-                    process,
-                    version -> {
-                        raiseVersion(version);
-                        return true;
-                    },
-                    reserve,
-                    activity,
-                    links);
+        } else if (header.kind() == StoreHeader.Kind.FILES && root != null) {
+            this.layout = new FileLayout(storage, root, process, reserve, activity, links);
         } else {
             this.layout = new PackedLayout(
                     storage,
                     header.id(),
                     this::uniqueSuffix,
                     moved,
-                    this::raiseUnlessUnknownToAnAgent,
                     reserve,
                     (places instanceof SplitStorage split ? split.contents() : places).isRemote());
         }
@@ -159,15 +152,6 @@ public final class ArchiveStore implements AutoCloseable {
     /** Returns what the copies in this store are lost with, as it was when the store was opened. */
     public FailureDomain domain() {
         return domain;
-    }
-
-    private static LayoutKind kind(int version) {
-        for (LayoutKind kind : ServiceLoader.load(LayoutKind.class, LayoutKind.class.getClassLoader())) {
-            if (kind.version() == version) {
-                return kind;
-            }
-        }
-        throw new IllegalStateException("this build lacks the layout for stores of version " + version);
     }
 
     /**
@@ -467,6 +451,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** Starts writing a file as a separate object, outside any pack. The object never replaces other contents. */
     public ObjectWriter write(FileVersion file) throws IOException {
+        raiseVersion();
         return layout.write(file);
     }
 
@@ -541,7 +526,8 @@ public final class ArchiveStore implements AutoCloseable {
         return new PackWriter(storage, packName(nowSeconds), Reserve.NONE);
     }
 
-    private String packName(long nowSeconds) {
+    private String packName(long nowSeconds) throws IOException {
+        raiseVersion();
         return String.format(
                 Locale.ROOT, "%s%05x/%08x-%s", PackWriter.PREFIX, nowSeconds >>> 16, nowSeconds, uniqueSuffix());
     }
@@ -553,6 +539,7 @@ public final class ArchiveStore implements AutoCloseable {
      * @return false if the source has other contents, or if another sound object now has that name
      */
     public boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
+        raiseVersion();
         return !location.isInPack() && layout.rewrite(location, source);
     }
 
@@ -568,36 +555,22 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Raises the store version, unless an agent that does not support the new version has written its status recently.
-     * Returns whether the store now has at least that version.
+     * Gives the store the present version, which changes only its header. Programs that do not know that version then
+     * stop using the store. An agent calls this when it begins, and this class does before it writes any contents.
      */
+    public void raiseVersion() throws IOException {
+        if (header.version() < VERSION) {
+            updateHeader(StoreHeader::raised);
+        }
+    }
+
     boolean raiseUnlessUnknownToAnAgent(int version) throws IOException {
-        if (header.version() >= version) {
-            return true;
-        }
-        List<AgentStatuses.Status> earlier = statuses.list().stream()
-                .filter(status -> !status.supportsVersion(version))
-                .toList();
-        // If the store's clock cannot be read, assume that each of these agents is still running.
-        long now = earlier.isEmpty() ? 0 : clockSeconds().orElse(0);
-        if (earlier.stream().anyMatch(status -> status.mayStillRun(now))) {
-            return false;
-        }
-        raiseVersion(version);
+        raiseVersion();
         return true;
     }
 
-    /**
-     * Raises the store version. Agents that do not support it then refuse the store, instead of treating its new
-     * objects as damaged.
-     */
     public void raiseVersion(int version) throws IOException {
-        assert version < StoreHeader.PACKED == header.version() < StoreHeader.PACKED
-                : "version " + version + " of " + header;
-        if (header.version() < version) {
-            // Another process may have raised the version even further.
-            updateHeader(now -> now.withVersion(Math.max(version, now.version())));
-        }
+        raiseVersion();
     }
 
     private void updateHeader(UnaryOperator<StoreHeader> change) throws IOException {

@@ -25,14 +25,13 @@ import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.libc.NameText;
 
 /**
- * The layout of stores of version 1 and 2: each object is a file in a directory, and its name contains the digest of
- * its table. Thread-safe.
+ * The layout {@code files}: each object is a file in a directory, and its name contains the digest of its table.
+ * Thread-safe.
  */
 final class FileLayout implements Layout {
     /**
      * An object leaves out the holes of a file if they total at least this many bytes. Below that, saving the digests
-     * of holes is not worth the price: agents that do not support {@link StoreHeader#SPARSE} can no longer use the
-     * store, and only this program can extract the contents.
+     * of holes is not worth the price: only this program can extract the contents of such an object.
      */
     static final long SPARSE_FROM_BYTES = 256L << 30;
 
@@ -41,7 +40,6 @@ final class FileLayout implements Layout {
     private final ObjectStorage storage;
     private final Path root;
     private final String process;
-    private final VersionRaiser versions;
     private final Reserve reserve;
     private final StoreActivity activity;
     private final StoreLinks links;
@@ -57,7 +55,6 @@ final class FileLayout implements Layout {
             ObjectStorage storage,
             Path root,
             String process,
-            VersionRaiser versions,
             Reserve reserve,
             StoreActivity activity,
             StoreLinks links) {
@@ -66,7 +63,6 @@ final class FileLayout implements Layout {
         this.storage = storage;
         this.root = root;
         this.process = process;
-        this.versions = versions;
         this.reserve = reserve;
     }
 
@@ -97,7 +93,7 @@ final class FileLayout implements Layout {
     public ObjectWriter write(FileVersion file) throws IOException {
         Path temporary =
                 root.resolve("tmp").resolve(Leftovers.prefix() + process + ".o" + temporaries.incrementAndGet());
-        boolean sparse = file.holeBytes() >= SPARSE_FROM_BYTES && versions.raiseTo(StoreHeader.SPARSE);
+        boolean sparse = file.holeBytes() >= SPARSE_FROM_BYTES;
         return new ObjectWriter(
                 file, sparse ? Form.SPARSE : Form.FULL, activity.call(() -> new Target(temporary)), reserve);
     }

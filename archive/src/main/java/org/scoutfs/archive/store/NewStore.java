@@ -50,7 +50,7 @@ public record NewStore(long id, long fsid, boolean packs, String publicKey) {
         requireEmpty(control);
         prepare(control);
         settings.write(control);
-        new StoreHeader(StoreHeader.TAPE, id, fsid, List.of(), false, "", "").write(control);
+        new StoreHeader(ArchiveStore.VERSION, StoreHeader.Kind.TAPE, id, fsid, List.of(), false, "", "").write(control);
     }
 
     /** Creates a store that keeps the contents of files and the control data in separate places. */
@@ -75,13 +75,7 @@ public record NewStore(long id, long fsid, boolean packs, String publicKey) {
 
     private StoreHeader header(String contents) {
         return new StoreHeader(
-                publicKey.isEmpty() ? StoreHeader.MOVABLE : StoreHeader.ENCRYPTED,
-                id,
-                fsid,
-                List.of(),
-                packs,
-                contents,
-                publicKey);
+                ArchiveStore.VERSION, StoreHeader.Kind.OBJECTS, id, fsid, List.of(), packs, contents, publicKey);
     }
 
     /**
@@ -91,7 +85,7 @@ public record NewStore(long id, long fsid, boolean packs, String publicKey) {
      */
     public static void requireTapeHeader(byte[] text, long id, String where) throws IOException {
         StoreHeader header = StoreHeader.parse(PastedText.strip(PastedText.decode(text)), where);
-        if (header.version() != StoreHeader.TAPE || header.id() != id) {
+        if (header.kind() != StoreHeader.Kind.TAPE || header.id() != id) {
             throw new IOException(where + " is the header of another store");
         }
     }

@@ -42,7 +42,6 @@ final class PackedLayout implements Layout {
     private final String recordName;
     private final Supplier<String> unique;
     private final MovedObjects moved;
-    private final VersionRaiser versions;
     private final Reserve reserve;
     private final boolean resumesUploads;
 
@@ -57,14 +56,12 @@ final class PackedLayout implements Layout {
             long storeId,
             Supplier<String> unique,
             MovedObjects moved,
-            VersionRaiser versions,
             Reserve reserve,
             boolean resumesUploads) {
         this.storage = storage;
         this.recordName = ArchiveStore.RECORD + "." + HexFormat.of().toHexDigits(storeId);
         this.unique = unique;
         this.moved = moved;
-        this.versions = versions;
         this.reserve = reserve;
         this.resumesUploads = resumesUploads;
     }
@@ -98,11 +95,11 @@ final class PackedLayout implements Layout {
      * Chooses how a file's object stores holes and zeros. A small file always gets FULL, which leaves nothing out;
      * {@link ObjectName#isOf} relies on that.
      */
-    private Form form(FileVersion file) throws IOException {
+    private static Form form(FileVersion file) {
         Form plain = file.holeBytes() < ArchiveStore.PART_BYTES ? Form.FULL : Form.SPARSE;
         long saved = (plain == Form.FULL ? file.size() : file.maxStoredBytes()) - file.dataBytes();
         boolean savesMuch = file.size() > PackWriter.FILE_BYTES && saved >= Math.max(MIN_SAVED_BYTES, file.dataBytes());
-        return savesMuch && versions.raiseTo(StoreHeader.BLOCKS) ? Form.BLOCKS : plain;
+        return savesMuch ? Form.BLOCKS : plain;
     }
 
     /**

@@ -26,7 +26,8 @@ import org.scoutfs.common.value.PastedText;
  * The header of a store: the object {@code store}, which has one line. An unknown store version is refused, even by a
  * running agent, which reads the header again before it treats anything as damaged.
  *
- * @param version the store version, which decides what kinds of objects the store may have
+ * @param version the store version
+ * @param kind how the contents are arranged. Below version 8, the version tells that
  * @param id the random id of the store, by which the records of files refer to it
  * @param fsid the volume that owns the store
  * @param readers other volumes that may stage files from the store, the latest last
@@ -34,30 +35,20 @@ import org.scoutfs.common.value.PastedText;
  * @param contents the separate place of the file contents, in the form of {@code --store}; empty if there is none
  * @param key the public key of an encrypted store; else empty
  */
-record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean packs, String contents, String key) {
-    /** Store version 1: each object has the whole contents of its file, holes included. */
-    static final int FULL = 1;
+record StoreHeader(
+        int version, Kind kind, long id, long fsid, List<Long> readers, boolean packs, String contents, String key) {
+    /** How a store arranges its contents. The header's word {@code layout} has the name. */
+    enum Kind {
+        /** Each object is named by its digest: {@link FileLayout}. */
+        FILES,
 
-    /** Store version 2: objects may leave out the holes of their files. */
-    static final int SPARSE = 2;
+        /** The record of a file says where its copy is: {@link PackedLayout}. */
+        OBJECTS,
 
-    /** Store version 3: small files share packs, and the record of a file says where its copy is. */
-    static final int PACKED = 3;
+        TAPE
+    }
 
-    /**
-     * Store version 4, which new stores get. It extends version 3: copies may have {@link MovedObjects moved}, packs
-     * are optional, and contents may be in a separate place.
-     */
     static final int MOVABLE = 4;
-
-    /** Store version 5: contents are on tape cartridges. */
-    static final int TAPE = 5;
-
-    /** Store version 6. It extends version 4: objects may leave out blocks of zeros within parts. */
-    static final int BLOCKS = 6;
-
-    /** Store version 7: like version 6, with objects that are {@linkplain EncryptedStorage encrypted}. */
-    static final int ENCRYPTED = 7;
 
     /** The most other volumes that may read this store. Most of them are forgotten volumes from test restores. */
     static final int MAX_READERS = 16;
@@ -66,23 +57,25 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
 
     private static final Pattern LINE = Pattern.compile(
             "scoutfs-archive (\\d{1,9}) (?:id=([0-9a-f]{16}) fsid=([0-9a-f]{16}))?(?: readers=([0-9a-f,]+))?"
-                    + "( packs=no)?(?: contents=((?:[\\w.*+-]|%[0-9a-f]{2})++))?(?: key=(age1[0-9a-z]{58}))?.*",
+                    + "( packs=no)?(?: contents=((?:[\\w.*+-]|%[0-9a-f]{2})++))?(?: key=(age1[0-9a-z]{58}))?"
+                    + "(?: layout=(files|objects|tape))?.*",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
     StoreHeader {
         readers = List.copyOf(readers);
     }
 
-    /** Returns the line that is stored. Older versions of ScoutFS ignore the fields that they do not know. */
+    /** Returns the line that is stored. */
     String text() {
         HexFormat hex = HexFormat.of();
         return "scoutfs-archive " + version + " id=" + hex.toHexDigits(id) + " fsid=" + hex.toHexDigits(fsid)
                 + (readers.isEmpty()
                         ? ""
                         : readers.stream().map(hex::toHexDigits).collect(Collectors.joining(",", " readers=", "")))
-                + (version >= MOVABLE && !packs ? " packs=no" : "")
+                + (version > 3 && !packs ? " packs=no" : "")
                 + (contents.isEmpty() ? "" : " contents=" + URLEncoder.encode(contents, UTF_8))
                 + (key.isEmpty() ? "" : " key=" + key)
+                + (version < ArchiveStore.VERSION ? "" : " layout=" + kind.name().toLowerCase(Locale.ROOT))
                 + "\n";
     }
 
@@ -104,13 +97,13 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         return id == other.id && key.equals(other.key);
     }
 
-    StoreHeader withVersion(int other) {
-        return new StoreHeader(other, id, fsid, readers, packs, contents, key);
+    StoreHeader raised() {
+        return new StoreHeader(ArchiveStore.VERSION, kind, id, fsid, readers, packs, contents, key);
     }
 
     StoreHeader withOwner(long owner) {
         List<Long> others = readers.stream().filter(reader -> reader != owner).toList();
-        return new StoreHeader(version, id, owner, others, packs, contents, key);
+        return new StoreHeader(version, kind, id, owner, others, packs, contents, key);
     }
 
     StoreHeader withReader(long reader) {
@@ -119,6 +112,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
         all.add(reader);
         return new StoreHeader(
                 version,
+                kind,
                 id,
                 fsid,
                 all.subList(Math.max(0, all.size() - MAX_READERS), all.size()),
@@ -167,18 +161,27 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
     private static StoreHeader parse(String text, String where, Supplier<String> recoveryAdvice) throws IOException {
         String unknown = where + " is not the header of a store that this version of ScoutFS knows";
         Matcher m = LINE.matcher(text);
-        if (m.matches() && Integer.parseInt(m.group(1)) > ENCRYPTED) {
-            throw new IOException(unknown + ": it is of version " + m.group(1) + ", use a newer scoutfs");
+        int version = m.matches() ? Integer.parseInt(m.group(1)) : -1;
+        if (version > ArchiveStore.VERSION) {
+            throw new IOException(unknown + ": it is of version " + version + ", use a newer scoutfs");
         }
-        if (!m.matches() || m.group(2) == null || Integer.parseInt(m.group(1)) == ENCRYPTED != (m.group(7) != null)) {
+        // The layout comes last, so a damaged key cannot pass for none. Version 7 is the one that has a key without it.
+        if (version < 0
+                || m.group(2) == null
+                || (version == ArchiveStore.VERSION ? m.group(8) == null : version == 7 != (m.group(7) != null))) {
             String recovery = recoveryAdvice.get();
             String empty =
                     text.isBlank() ? ": it is empty, and 'scoutfs archive verify --all --repair' writes it again" : "";
             throw new IOException(unknown + empty + (recovery.isEmpty() ? "" : " (" + recovery + ")"));
         }
-        int version = Integer.parseInt(m.group(1));
         return new StoreHeader(
                 version,
+                switch (version) {
+                    case 1, 2 -> Kind.FILES;
+                    case 5 -> Kind.TAPE;
+                    case ArchiveStore.VERSION -> Kind.valueOf(m.group(8).toUpperCase(Locale.ROOT));
+                    default -> Kind.OBJECTS;
+                },
                 Long.parseUnsignedLong(m.group(2), 16),
                 Long.parseUnsignedLong(m.group(3), 16),
                 m.group(4) == null
@@ -187,7 +190,7 @@ record StoreHeader(int version, long id, long fsid, List<Long> readers, boolean 
                                 .filter(word -> word.length() == 16)
                                 .map(HexFormat::fromHexDigitsToLong)
                                 .toList(),
-                version >= PACKED && m.group(5) == null,
+                version >= 3 && m.group(5) == null,
                 m.group(6) == null ? "" : URLDecoder.decode(m.group(6), UTF_8),
                 m.group(7) == null ? "" : m.group(7).toLowerCase(Locale.ROOT));
     }

@@ -125,8 +125,10 @@ class Store:
         header = re.match(r"scoutfs-archive (\d+) id=([0-9a-f]{16})", line.lower())
         if not header:
             raise Fatal(f"{top} has no file 'store' with a header: name the directory of a store, or of a copy of its bucket")
-        if header[1] not in ("1", "2", "3", "4", "6", "7"):
-            raise Fatal("read the cartridges of this store with tar" if header[1] == "5" else f"store version {header[1]} needs a later recover.py")
+        if header[1] == "5" or words(line).get("layout") == "tape":
+            raise Fatal("read the cartridges of this store with tar")
+        if int(header[1]) > 8:
+            raise Fatal(f"store version {header[1]} needs a later recover.py")
         self.id = header[2]
         elsewhere = urllib.parse.unquote_plus(words(line).get("contents", ""))
         self.contents = (contents or (Path(elsewhere) if elsewhere and not self.has_contents(top) else top)).resolve()

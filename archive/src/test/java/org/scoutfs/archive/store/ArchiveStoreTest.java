@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.storage.Leftovers;
@@ -366,19 +367,42 @@ class ArchiveStoreTest {
         }
     }
 
-    /** An agent of before takes the mark for that of no store; one of now goes on with what it has opened. */
     @Test
-    void onlyAStoreWithObjectsWithoutTheirHolesIsNotForOldAgents() throws IOException {
-        String before = Files.readString(root.resolve("store"));
-        assertThat(before).isEqualTo("scoutfs-archive 1 id=0000000000000007 fsid=0000000000000009\n");
+    void theFirstObjectRaisesTheVersionAndTheStoreKeepsItsLayout() throws IOException {
         ArchiveStore running = open();
+        assertThat(root.resolve("store")).hasContent("scoutfs-archive 1 id=0000000000000007 fsid=0000000000000009");
         ObjectName full = write(open(), HUGE - 1, 1, 1, withHoles(0));
-        assertThat(root.resolve("store")).hasContent(before.strip());
+        assertThat(root.resolve("store"))
+                .hasContent("scoutfs-archive 8 id=0000000000000007 fsid=0000000000000009 packs=no layout=files");
         ObjectName sparse = write(open(), HUGE, 1, 2, withHoles(0));
-        assertThat(Files.readString(root.resolve("store"))).isEqualTo(before.replace("archive 1", "archive 2"));
         running.checkPresent();
         assertThat(read(running, full)).hasSize(5 * PART);
         assertThat(read(running, sparse)).hasSize(5 * PART);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2,'',packs=no layout=files",
+        "3,'',layout=objects",
+        "4,packs=no contents=%2Fx,packs=no contents=%2Fx layout=objects",
+        "5,packs=no,packs=no layout=tape",
+        "6,readers=0000000000000003,readers=0000000000000003 layout=objects",
+        "7,key=K,key=K layout=objects"
+    })
+    void aRaisedHeaderSaysAllThatItsVersionHasMeant(int version, String before, String after) throws IOException {
+        String line = "scoutfs-archive %d id=0000000000000007 fsid=0000000000000009 %s\n";
+        String key = "age1" + "q".repeat(58);
+        StoreHeader raised = StoreHeader.parse(line.formatted(version, before.replace("K", key)), "header")
+                .raised();
+        assertThat(raised.text()).isEqualTo(line.formatted(8, after.replace("K", key)));
+        assertThat(StoreHeader.parse(raised.text(), "header")).isEqualTo(raised);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " layout=other", " key=age1damaged layout=objects"})
+    void aHeaderThatIsCutOrDamagedIsRefused(String end) throws IOException {
+        Files.writeString(root.resolve("store"), "scoutfs-archive 8 id=0000000000000007 fsid=0000000000000009" + end);
+        assertThatThrownBy(this::open).hasMessageContaining("not the header");
     }
 
     /**
@@ -442,7 +466,7 @@ class ArchiveStoreTest {
 
     @Test
     void aStoreOfALaterVersionIsRefused() throws IOException {
-        Files.writeString(root.resolve("store"), "scoutfs-archive 8 anything\n");
-        assertThatThrownBy(this::open).hasMessageContaining("it is of version 8, use a newer scoutfs");
+        Files.writeString(root.resolve("store"), "scoutfs-archive 9 anything\n");
+        assertThatThrownBy(this::open).hasMessageContaining("it is of version 9, use a newer scoutfs");
     }
 }

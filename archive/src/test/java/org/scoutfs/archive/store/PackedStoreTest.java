@@ -163,9 +163,9 @@ class PackedStoreTest {
     }
 
     @Test
-    void agentsThatDoNotKnowPacksRefuseTheStore() throws IOException {
+    void aNewStoreHasThePresentVersion() throws IOException {
         assertThat(dir.resolve("store/store"))
-                .hasContent("scoutfs-archive 4 id=0000000000000007 fsid=0000000000000009");
+                .hasContent("scoutfs-archive 8 id=0000000000000007 fsid=0000000000000009 layout=objects");
     }
 
     @Test

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -139,37 +138,12 @@ class ThinObjectTest {
     }
 
     @Test
-    void filesThatWouldSaveLittleKeepTheirFormAndTheStoreItsVersion() throws IOException {
+    void filesThatWouldSaveLittleKeepTheirForm() throws IOException {
         CopyLocation halfFull = write(store, thin(PART, 3), PART / 2 - BLOCK);
         CopyLocation small = write(store, thin(PackWriter.FILE_BYTES), PackWriter.FILE_BYTES);
         assertThat(Files.size(TestStores.path(store, halfFull))).isGreaterThan(PART);
         assertThat(small.name().isOf(MemorySegment.ofArray(thin(PackWriter.FILE_BYTES))))
                 .isTrue();
-        assertThat(storage.open().version()).isEqualTo(4);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"time 1\n", "store_version 4\n"})
-    void theVersionRisesOnlyAnHourAfterTheLastReportOfAnEarlierRelease(String report) throws IOException {
-        byte[] contents = thin(PART, 3);
-        store.statuses().save("old", report);
-        store.statuses().save("new", AgentStatuses.STORE_VERSION_LINE + " " + ArchiveStore.VERSION + "\n");
-        assertThat(Files.size(TestStores.path(store, writeThin(contents)))).isGreaterThan(PART);
-        assertThat(storage.open().version()).isEqualTo(4);
-
-        Files.setLastModifiedTime(dir.resolve("status/old"), FileTime.fromMillis(1000));
-        assertThat(Files.size(TestStores.path(store, writeThin(contents)))).isLessThan(2 * BLOCK);
-        assertThat(storage.open().version()).isEqualTo(6);
-    }
-
-    @Test
-    void aProcessThatOpenedTheStoreEarlierDoesNotLowerItsVersion() throws IOException {
-        Path root = dir.resolve("three");
-        TestStores.createVersion3(root, 7, 9);
-        ArchiveStore prune = ArchiveStore.open(root, 1);
-        write(ArchiveStore.open(root, 2), thin(PART, 3), PART - BLOCK);
-        prune.raiseVersion(ArchiveStore.MOVES_VERSION);
-        assertThat(ArchiveStore.open(root, 3).version()).isEqualTo(6);
     }
 
     @Test
@@ -180,7 +154,6 @@ class ThinObjectTest {
         byte[] contents = thin(PART + 10, 3);
         CopyLocation location = write(old, contents, PART - BLOCK);
         assertThat(has(old, location, contents)).isTrue();
-        assertThat(old.version()).isOne();
         Process du =
                 new ProcessBuilder("du", "-k", TestStores.path(old, location).toString()).start();
         assertThat(Long.parseLong(new String(du.getInputStream().readAllBytes(), UTF_8).split("\t", -1)[0]))

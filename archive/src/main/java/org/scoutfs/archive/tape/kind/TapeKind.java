@@ -17,13 +17,6 @@ import org.scoutfs.error.FsException;
 
 /** The kind of store that keeps its contents on cartridges. */
 public final class TapeKind implements LayoutKind, Sweeper, Outlook {
-    private static final int VERSION = 5;
-
-    @Override
-    public int version() {
-        return VERSION;
-    }
-
     @Override
     public Layout open(ObjectStorage control, long storeId) {
         return new TapeLayout(control, storeId);

@@ -43,7 +43,7 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
     @Override
     public Integer call() throws FsException, IOException {
         try (Host host = Host.system();
-                Volume volume = new MountedVolume(target.mountPath())) {
+                Volume volume = MountedVolume.supported(target.mountPath())) {
             target.stores().forMount(target.mountPath());
             ArchiveSettings settings = ArchiveSettings.read(volume);
             StoreSet opened = target.stores().open(host, settings, false);

@@ -79,7 +79,7 @@ public final class ArchiveTarget {
      * Opens volume and stores like {@link #open(Host, boolean)}, and may first write the lost headers of stores again.
      */
     Opened open(Host host, boolean withOthers, boolean repairsHeaders) throws FsException, IOException {
-        Volume volume = new MountedVolume(mountPath());
+        Volume volume = MountedVolume.supported(mountPath());
         StoreSet set = null;
         try {
             stores.forMount(mountPath());

@@ -203,11 +203,6 @@ final class NewStoreOptions {
 
     private @Nullable TapeSettings tapeSettings(Volume volume, Host host) throws FsException, IOException {
         Attachment attachment = attachment();
-        if (attachment != null && volume.indexes() == null) {
-            throw new FsException(
-                    Errno.EOPNOTSUPP,
-                    "a tape store needs format version 2: unmount, and run 'scoutfs change-format-version'");
-        }
         if (attachment == null) {
             return null;
         }

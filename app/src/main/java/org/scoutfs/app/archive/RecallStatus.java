@@ -64,9 +64,6 @@ record RecallStatus(long waiting, List<String> waiters, List<String> requests) {
 
     private static List<String> requests(Volume volume) throws FsException {
         VolumeIndexes indexes = volume.indexes();
-        if (indexes == null) {
-            return List.of();
-        }
         return QueueLength.count(indexes::index, MAX_COUNTED_FILES).stream()
                 .map(user ->
                         user(user.uid()) + ", " + (user.more() ? "more than " : "") + Counted.of(user.files(), "file"))

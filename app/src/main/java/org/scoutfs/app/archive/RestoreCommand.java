@@ -604,8 +604,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     }
 
     private void formatDevices(SuperBlock former) throws FsException {
-        List<String> words = new ArrayList<>(
-                List.of("-Q", VolumeFromStore.temporarySlot(), "-V", Long.toString(former.formatVersion())));
+        List<String> words = new ArrayList<>(List.of("-Q", VolumeFromStore.temporarySlot()));
         if (force || step == Step.FILLING) {
             words.add("--force");
         }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +106,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
             throw new ParameterException(commandLine(), "--dry-run needs --set");
         }
         try (Host host = Host.system();
-                Volume volume = new MountedVolume(target.mountPath())) {
+                Volume volume = MountedVolume.supported(target.mountPath())) {
             requireRules(volume);
             if (file == null) {
                 show(volume);
@@ -123,14 +122,11 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     }
 
     /**
-     * Throws unless the volume supports rules and the caller is root. To other users, the rules attribute would seem to
+     * Throws unless the caller is root. To other users, the rules attribute would seem to
      * be missing.
      */
     private static void requireRules(Volume volume) throws FsException {
         VolumeIndexes indexes = volume.indexes();
-        if (indexes == null) {
-            throw new FsException(Errno.EOPNOTSUPP, "rules need format version 2: see 'scoutfs change-format-version'");
-        }
         try {
             indexes.totals(0, 0, 0, 1);
         } catch (FsException e) {
@@ -222,7 +218,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     private int preview(Volume volume, Rules rules, List<ArchiveStore> stores, ArchiveSettings settings)
             throws FsException, IOException {
         out().flush();
-        RuleBook book = Objects.requireNonNull(RuleBook.of(volume, settings, target.log()));
+        RuleBook book = RuleBook.of(volume, settings, target.log());
         Set<Long> ids = settings.ids(KnownStore.State.ACTIVE::equals);
         stores.forEach(store -> ids.add(store.id()));
         RulesPreview preview = new RulesPreview(volume, book.indexes(), book.rules(), rules, ids);

@@ -168,7 +168,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private static final class Mounts implements Agent.Opener {
         @Override
         public Volume open(String path) throws FsException {
-            return new MountedVolume(path);
+            return MountedVolume.supported(path);
         }
 
         @Override

@@ -47,7 +47,7 @@ final class VolumeStores implements AutoCloseable {
         this.path = path;
         this.host = host;
         this.log = log;
-        this.volume = new MountedVolume(path);
+        this.volume = MountedVolume.supported(path);
     }
 
     Volume volume() {

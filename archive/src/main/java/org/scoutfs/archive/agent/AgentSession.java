@@ -270,20 +270,18 @@ final class AgentSession implements AutoCloseable {
     }
 
     private void followSpace() throws FsException {
-        if (volume.indexes() != null) {
-            SpaceMarks marks = new SpaceMarks(volume, clock);
-            boolean mayRelease = !tasks.isEmpty() && !secondSite;
-            OfferKeeper offers = new OfferKeeper(
-                    context,
-                    marks,
-                    tasks,
-                    () -> releases.isBusy() || devices.isReadingBack(),
-                    releaser::shortage,
-                    mayRelease,
-                    this::isReleasingAgent,
-                    options);
-            new SpaceWork(context, marks, offers, options, threads).start();
-        }
+        SpaceMarks marks = new SpaceMarks(volume, clock);
+        boolean mayRelease = !tasks.isEmpty() && !secondSite;
+        OfferKeeper offers = new OfferKeeper(
+                context,
+                marks,
+                tasks,
+                () -> releases.isBusy() || devices.isReadingBack(),
+                releaser::shortage,
+                mayRelease,
+                this::isReleasingAgent,
+                options);
+        new SpaceWork(context, marks, offers, options, threads).start();
     }
 
     private void answerUsers(MailboxThread asked) {

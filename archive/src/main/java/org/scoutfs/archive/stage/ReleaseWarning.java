@@ -44,17 +44,15 @@ public final class ReleaseWarning {
             causes.add("its option --high-water");
         }
         RuleBook book = RuleBook.of(context.volume(), context.log());
-        if (book != null) {
-            for (Rule rule : book.rules().all()) {
-                if (rule.releases() && rule.releaseAfter(Rule.UNSET) != Rule.NEVER) {
-                    causes.add("the rule '" + rule.name() + "'");
-                }
+        for (Rule rule : book.rules().all()) {
+            if (rule.releases() && rule.releaseAfter(Rule.UNSET) != Rule.NEVER) {
+                causes.add("the rule '" + rule.name() + "'");
             }
-            if (!book.indexes()
-                    .marked(Marked.first(IndexMark.Kind.RELEASE, 0), 1)
-                    .isEmpty()) {
-                causes.add("requests of users");
-            }
+        }
+        if (!book.indexes()
+                .marked(Marked.first(IndexMark.Kind.RELEASE, 0), 1)
+                .isEmpty()) {
+            causes.add("requests of users");
         }
         if (causes.isEmpty() && agent == null) {
             // On format version 1, the agent does not store its options in the volume.

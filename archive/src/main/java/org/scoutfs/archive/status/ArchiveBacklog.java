@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
-import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -149,8 +148,7 @@ public record ArchiveBacklog(
     private static boolean lacksReleased(Volume volume, ArchiveStore store, List<Long> inos) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         IndexMark excluded = Exclusion.mark(store.id(), false);
-        return indexes != null
-                && !inos.isEmpty()
+        return !inos.isEmpty()
                 && indexes.facts(sample(inos), false, (_, _) -> {}).stream()
                         .anyMatch(file -> VolumeFile.State.of(file).offline() > 0
                                 && ArchiveRecord.of(file, store) == null
@@ -172,7 +170,7 @@ public record ArchiveBacklog(
         VolumeIndexes indexes = volume.indexes();
         IndexMark due = Exclusion.mark(store.id(), true);
         List<Long> inos = new ArrayList<>();
-        for (Marked next = new Marked(due, 0); indexes != null && inos.size() < MAX_FILES; ) {
+        for (Marked next = new Marked(due, 0); inos.size() < MAX_FILES; ) {
             List<Marked> batch = indexes.marked(next, BATCH).stream()
                     .filter(entry -> entry.mark().equals(due))
                     .toList();
@@ -194,7 +192,7 @@ public record ArchiveBacklog(
         RuleBook book = RuleBook.of(
                 volume,
                 new AgentLog(new PrintWriter(Writer.nullWriter()), new PrintWriter(Writer.nullWriter()), false));
-        return book != null && PendingReview.mayMakeDue(volume, book, store.id());
+        return PendingReview.mayMakeDue(volume, book, store.id());
     }
 
     static ArchiveBacklog of(Volume volume, StorePosition position) throws FsException {
@@ -290,7 +288,7 @@ public record ArchiveBacklog(
             long bytes = 0;
             Map<Set<IndexMark>, Long> diskOnly = new HashMap<>();
             long oldest = Long.MAX_VALUE;
-            for (FileFacts facts : facts(volume, settings, sample)) {
+            for (FileFacts facts : volume.indexes().facts(sample, false, VolumeIndexes.Failed.THROW)) {
                 FileStatus file = new FileStatus(facts, Rule.UNKNOWN, Set.of(), unusable);
                 if (file.hasContents()) {
                     VolumeFile.State state = file.state();
@@ -320,11 +318,6 @@ public record ArchiveBacklog(
             return file.marks(IndexMark.Kind.EXCLUDED).stream()
                     .filter(mark -> mark.equals(Exclusion.mark(mark.low(), false)))
                     .collect(Collectors.toSet());
-        }
-
-        private static List<FileFacts> facts(Volume volume, ArchiveSettings settings, List<Long> inos)
-                throws FsException {
-            return FileStatuses.facts(volume, volume.indexes(), settings, List.of(), inos, VolumeIndexes.Failed.THROW);
         }
     }
 }

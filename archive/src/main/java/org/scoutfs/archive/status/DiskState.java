@@ -19,8 +19,7 @@ import org.scoutfs.format.VolumeLayout;
  * The usage of a volume's data device. It can be read on any host, and without a store.
  *
  * @param usedBytes the space that files use
- * @param sums the totals of offline and of excluded contents; null until an agent has counted them, and on format
- *     version 1
+ * @param sums the totals of offline and of excluded contents; null until an agent has counted them
  * @param offer an agent's offer to make room; null unless an agent with watermarks has run
  * @param waiting the mounts on which programs are waiting for space, or were a few seconds ago; each is given by the
  *     first {@link #RID_DIGITS} digits of its rid
@@ -48,9 +47,6 @@ public record DiskState(
                 Math.max(0, space.totalBytes() - space.freeBytes() - VolumeLayout.FIRST_DATA_BLKNO * VolumeFile.BLOCK);
         SortedSet<String> waiting = new TreeSet<>();
         VolumeIndexes indexes = volume.indexes();
-        if (indexes == null) {
-            return new DiskState(volume.fsid(), used, null, null, waiting);
-        }
         Map<String, String> marks = volume.rootMarks(SpaceOffer.FAMILY);
         marks.forEach((name, text) -> {
             Matcher mount = DEMAND.matcher(name);

@@ -42,9 +42,6 @@ public final class Explainer implements Answerer {
     public byte[] answer(Asker asker, byte[] question) throws FsException {
         Volume volume = context.volume();
         FileStatuses statuses = new FileStatuses(context);
-        if (statuses.book() == null) {
-            throw new Refusal(Errno.EOPNOTSUPP, "rules need format version 2: see 'scoutfs change-format-version'");
-        }
         FileStatus file = statuses.read(asker.ino());
         if (file == null) {
             throw new Refusal(Errno.ENOENT, "it was removed");

@@ -157,10 +157,8 @@ final class Repairer {
     }
 
     private String earlierSum(ArchiveRecord record) throws FsException {
-        VolumeIndexes indexes = volume.indexes();
-        List<FileFacts> facts = indexes == null
-                ? List.of()
-                : indexes.facts(List.of(record.object().ino()), false, VolumeIndexes.Failed.THROW);
+        List<FileFacts> facts =
+                volume.indexes().facts(List.of(record.object().ino()), false, VolumeIndexes.Failed.THROW);
         return facts.isEmpty() ? "" : GivenSum.earlier(facts.getFirst(), record.version());
     }
 

@@ -78,17 +78,12 @@ public final class ScheduledVerification {
             long budgetBytes, long everySeconds, @Nullable Long maxAgeSeconds, boolean restoreCold, boolean repair) {}
 
     /**
-     * @throws FsException if the store belongs to another volume or another history, or the volume has format version 1
+     * @throws FsException if the store belongs to another volume or another history
      */
     public ScheduledVerification(ArchiveContext context, ArchiveStore store, Options options)
             throws FsException, IOException {
         this.volume = context.volume();
         Ownership.requireOwner(volume, List.of(store));
-        if (volume.indexes() == null) {
-            throw new FsException(
-                    Errno.EOPNOTSUPP,
-                    "scheduled verification needs format version 2: run 'scoutfs change-format-version', or use --all");
-        }
         String broken = History.whyBroken(volume, store);
         if (broken != null) {
             throw new FsException(

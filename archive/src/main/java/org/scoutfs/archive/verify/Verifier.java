@@ -273,13 +273,11 @@ public final class Verifier {
     }
 
     /**
-     * Returns the facts of files; empty on format version 1. A damaged file is skipped here, and reported when it is
+     * Returns the facts of files. A damaged file is skipped here, and reported when it is
      * verified by itself. The files that have a mark of damage are remembered.
      */
     List<FileFacts> facts(List<Long> inos) throws FsException, IOException {
-        VolumeIndexes indexes = volume.indexes();
-        List<FileFacts> files =
-                indexes == null || inos.isEmpty() ? List.of() : indexes.facts(inos, false, (_, _) -> {});
+        List<FileFacts> files = volume.indexes().facts(inos, false, (_, _) -> {});
         for (FileFacts file : files) {
             if (DamagedCopies.hasMark(file, store)) {
                 boolean _ = marked.add(file.ino());
@@ -657,10 +655,7 @@ public final class Verifier {
      * store gets no copy of such a file.
      */
     private boolean isNameless(long ino) throws FsException {
-        VolumeIndexes indexes = volume.indexes();
-        return indexes != null
-                && indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)
-                        .isEmpty();
+        return volume.indexes().facts(List.of(ino), false, VolumeIndexes.Failed.THROW).isEmpty();
     }
 
     /** Returns whether a store that the volume still uses has the contents of a released file. */

@@ -413,6 +413,7 @@ class PruneTest {
         List<CatalogRecord> records = f.read();
         records.add(PruneFixture.inode(ino, DirentType.FIFO, Map.of(), null));
         f.publish(records, null);
+        f.volume.inode(ino).fifo = true;
         f.volume.meanwhile = (_, _) -> {
             throw new AssertionError("it is opened");
         };

@@ -1,10 +1,5 @@
 package org.scoutfs.libc;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-
 /**
  * What differs between the machines that this runs on: numbers of the kernel's interface that each processor has its
  * own of, and the size of its pages. Everything else here is written with the numbers that all 64-bit Linux systems
@@ -23,8 +18,6 @@ public final class Platform {
     /** For {@code syscall}: C libraries before glibc 2.33 have no function for mknodat(2). */
     public static final int SYS_MKNODAT = mknodat(PROCESSOR);
 
-    private static final Path THREAD = Path.of("/proc/thread-self");
-
     private Platform() {}
 
     /** Bytes of one page of memory and of the page cache: 4096, but 16384 or 65536 on some systems for arm64. */
@@ -35,16 +28,6 @@ public final class Platform {
     /** Asked for only where it is used: a call has to be prepared for it. */
     private static final class PageBytes {
         static final int VALUE = (int) CFunction.ofInt("getpagesize").call(0);
-    }
-
-    /** The kernel's number of the calling platform thread. C libraries before glibc 2.30 have no function for it. */
-    public static int threadId() {
-        try {
-            // PID/task/TID
-            return Integer.parseInt(Files.readSymbolicLink(THREAD).getFileName().toString());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     static int direct(String processor) {

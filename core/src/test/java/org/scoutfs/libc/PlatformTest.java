@@ -61,10 +61,10 @@ class PlatformTest {
 
     @Test
     void eachThreadHasItsOwnNumber() throws Exception {
-        Set<Integer> numbers = new HashSet<>(Set.of(Platform.threadId()));
-        assertThat(Path.of("/proc/self/task", Integer.toString(Platform.threadId())))
+        Set<Integer> numbers = new HashSet<>(Set.of(ProcessFiles.PROC.ownThread()));
+        assertThat(Path.of("/proc/self/task", Integer.toString(ProcessFiles.PROC.ownThread())))
                 .exists();
-        Thread other = Thread.ofPlatform().start(() -> numbers.add(Platform.threadId()));
+        Thread other = Thread.ofPlatform().start(() -> numbers.add(ProcessFiles.PROC.ownThread()));
         other.join();
         assertThat(numbers).hasSize(2);
     }

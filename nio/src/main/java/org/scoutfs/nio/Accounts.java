@@ -1,14 +1,11 @@
 package org.scoutfs.nio;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import org.scoutfs.fs.Capability;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.vfs.SimpleCredentials;
 
 /** Users of this machine as callers of a file system, for the option {@link ScoutfsFileSystemProvider#CREDENTIALS}. */
@@ -17,29 +14,26 @@ public final class Accounts {
 
     /** Whoever runs this process, with its groups and umask. It may do everything: it has opened the devices. */
     public static SimpleCredentials process() {
-        Map<String, String> status = new HashMap<>();
+        String status;
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
-                int colon = line.indexOf(':');
-                status.put(line.substring(0, colon), line.substring(colon + 1).strip());
-            }
+            status = ProcessFiles.PROC.read(ProcessFiles.SELF, "status");
         } catch (IOException _) {
             return SimpleCredentials.root();
         }
         Set<Integer> groups = new HashSet<>();
-        for (String group : status.getOrDefault("Groups", "").split("\\s+")) {
+        for (String group : ProcessFiles.field(status, "Groups").split("\\s+")) {
             if (!group.isEmpty()) {
                 groups.add(Integer.parseUnsignedInt(group));
             }
         }
-        int umask = Integer.parseInt(status.getOrDefault("Umask", "0022"), 8);
+        int umask = Integer.parseInt(ProcessFiles.field(status, "Umask"), 8);
         return new SimpleCredentials(
                 effective(status, "Uid"), effective(status, "Gid"), groups, umask, Set.of(Capability.values()));
     }
 
     /** The second of four. */
-    private static int effective(Map<String, String> status, String key) {
-        return Integer.parseUnsignedInt(status.getOrDefault(key, "0 0").split("\\s+")[1]);
+    private static int effective(String status, String key) {
+        return Integer.parseUnsignedInt(ProcessFiles.field(status, key).split("\\s+")[1]);
     }
 
     /**

@@ -12,10 +12,12 @@ import org.scoutfs.common.mounts.ClusterLocks.Member;
 import org.scoutfs.common.mounts.LockReach;
 import org.scoutfs.common.system.HostName;
 import org.scoutfs.device.DeviceNumber;
+import org.scoutfs.device.KernelLocks;
 import org.scoutfs.error.FsException;
 import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.filelock.ListedLock;
 import org.scoutfs.filelock.LockReport;
+import org.scoutfs.format.wire.RangeLock;
 import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fuse.FuseMount;
@@ -31,6 +33,8 @@ final class FileLockFiles {
 
     private static final long LIST_CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long PATHS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int MAX_KERNEL_LINES = 50_000;
 
     private final Mount mount;
     private final FileLocks locks;
@@ -64,14 +68,21 @@ final class FileLockFiles {
     /** The kernel keeps the locks of directories on every mount. */
     private LockReport report() {
         LockingProcesses processes = new LockingProcesses();
-        KernelLocks ofKernel = KernelLocks.read(KernelLocks.FILE, device);
+        KernelLocks ofKernel =
+                KernelLocks.read(KernelLocks.FILE, MAX_KERNEL_LINES, lock -> device.equals(lock.device()));
         boolean local = locks.isLocal();
         Stream<ListedLock> all = Stream.concat(
                 locks.list().stream().map(entry -> ListedLock.of(entry, local)),
-                ofKernel.locks().stream().map(processes::describe));
+                ofKernel.locks().stream().map(FileLockFiles::listed).map(processes::describe));
         LockReport report = LockReport.of(HostName.now(), mountPoint, local, all);
         return report.withLocks(
                 report.locks().stream().map(processes::describe).toList(), report.cut() || ofKernel.cut());
+    }
+
+    static ListedLock listed(KernelLocks.Lock lock) {
+        boolean flock = lock.kind().equals("FLOCK");
+        RangeLock range = new RangeLock(RangeLock.FOREIGN, flock, lock.exclusive(), lock.first(), lock.last());
+        return new ListedLock(lock.ino(), range, lock.waits(), true, lock.pid(), ListedLock.NO_USER, "");
     }
 
     private String list(Credentials caller) throws FsException {

@@ -1,19 +1,13 @@
 package org.scoutfs.app.control;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.scoutfs.filelock.ListedLock;
-import org.scoutfs.fuse.caller.ProcessFiles;
-import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /** Programs and users of the processes in one list of locks, each read once. One thread. */
 final class LockingProcesses {
-    /** The fourth id is the one for files, which FUSE sends, too. */
-    private static final Pattern UID = Pattern.compile("\nUid:(?:\t\\d+){3}\t(\\d+)");
 
     private record Found(int uid, String program) {}
 
@@ -29,12 +23,11 @@ final class LockingProcesses {
 
     private static Found read(int pid) {
         try {
-            Matcher uid = UID.matcher(ProcessFiles.PROC.read(pid, "status"));
-            String name = ProcessFiles.PROC.read(pid, "comm").replaceFirst("\n\\z", "");
-            return new Found(
-                    uid.find() ? Integer.parseUnsignedInt(uid.group(1)) : ListedLock.NO_USER,
-                    NameText.decode(name.getBytes(StandardCharsets.ISO_8859_1)));
-        } catch (IOException e) {
+            // The last id is the one for files, which FUSE sends, too.
+            String ids = ProcessFiles.PROC.status(pid, "Uid");
+            int uid = Integer.parseUnsignedInt(ids.substring(ids.lastIndexOf('\t') + 1));
+            return new Found(uid, ProcessFiles.PROC.name(pid));
+        } catch (IOException | NumberFormatException e) {
             return UNKNOWN;
         }
     }

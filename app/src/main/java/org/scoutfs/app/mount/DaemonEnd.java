@@ -15,6 +15,7 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.FuseConnection;
 import org.scoutfs.fuse.mount.MountUsers;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /** Waits for the end of a mount's daemon, and says what that waits for if somebody has to do something about it. */
 final class DaemonEnd {
@@ -136,7 +137,7 @@ final class DaemonEnd {
 
     private String reason() throws InterruptedException {
         List<String> stat = daemon == null ? List.of() : ProcessEnd.stat(daemon.pid());
-        if (daemon != null && !stat.isEmpty() && stat.get(ProcessEnd.STATE).equals("T")) {
+        if (daemon != null && !stat.isEmpty() && stat.get(ProcessFiles.STATE).equals("T")) {
             return "the daemon of '" + directory + "'" + pid() + " is stopped; 'kill -CONT " + daemon.pid()
                     + "' lets it go on";
         }

@@ -5,6 +5,7 @@ import org.scoutfs.common.system.ProcessEnd;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.ledger.Takeover;
+import org.scoutfs.libc.ProcessFiles;
 
 /** The real processes of a mount: the kernel keeps their roles, as locks on the ledger's file. */
 record DaemonProcesses(LedgerFile file, Ledger ledger) implements Takeover.Processes {
@@ -25,6 +26,6 @@ record DaemonProcesses(LedgerFile file, Ledger ledger) implements Takeover.Proce
     @Override
     public boolean lives(long pid) {
         List<String> stat = ProcessEnd.stat(pid);
-        return !stat.isEmpty() && !List.of("Z", "X").contains(stat.get(ProcessEnd.STATE));
+        return !stat.isEmpty() && !List.of("Z", "X").contains(stat.get(ProcessFiles.STATE));
     }
 }

@@ -2,13 +2,13 @@ package org.scoutfs.app.mount;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.error.Reason;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Moves a new daemon into a scope of systemd, so that its mount outlives the login or service that has made it
@@ -80,24 +80,16 @@ final class DaemonScope {
 
     /** Not in a container that only sees the host's {@code /run}: there its process id would name another process. */
     private static boolean isUnderSystemd() throws IOException {
-        Path init = Path.of("/proc/1/comm");
         return Files.isDirectory(Path.of("/run/systemd/system"))
-                && Files.readSymbolicLink(Path.of("/proc/self")).toString().equals(pid())
+                && Files.readSymbolicLink(ProcessFiles.path(ProcessFiles.SELF, "")).toString().equals(pid())
                 // hidepid hides it from users
-                && (Files.notExists(init) || read(init).equals("systemd\n"));
+                && (Files.notExists(ProcessFiles.path(1, "comm")) || ProcessFiles.PROC.name(1).equals("systemd"));
     }
 
-    private static boolean sharesMountsWithSystemd() throws IOException {
-        if (!FuseAccess.isRoot()) {
-            // Other users may not inspect process 1.
-            return true;
-        }
-        try {
-            return Files.isSameFile(Path.of("/proc/1/ns/mnt"), Path.of("/proc/self/ns/mnt"));
-        } catch (AccessDeniedException e) {
-            // root of a user namespace
-            return false;
-        }
+    /** Other users than root may not inspect process 1. Nor may root of a user namespace, for whom this is false. */
+    private static boolean sharesMountsWithSystemd() {
+        return !FuseAccess.isRoot()
+                || ProcessFiles.namespace(1, "mnt").equals(ProcessFiles.namespace(ProcessFiles.SELF, "mnt"));
     }
 
     private static void move(Choice manager) throws IOException, InterruptedException {
@@ -164,10 +156,6 @@ final class DaemonScope {
     }
 
     private static String cgroup() throws IOException {
-        return read(Path.of("/proc/self/cgroup"));
-    }
-
-    private static String read(Path file) throws IOException {
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
+        return ProcessFiles.PROC.read(ProcessFiles.SELF, "cgroup");
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.scoutfs.fuse.mount.MountCalls;
 
 /** What this process may do with FUSE. */
 public final class FuseAccess {
@@ -45,11 +46,7 @@ public final class FuseAccess {
     }
 
     public static boolean isRoot() {
-        try {
-            return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0;
-        } catch (IOException e) {
-            return false;
-        }
+        return MountCalls.geteuid() == 0;
     }
 
     /** Whether other users may be let into a mount of this process: into root's, else if fuse.conf allows it. */

@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Where a daemon logs if nobody says where: below a directory in which only its user can put anything. Where everybody
@@ -39,7 +40,7 @@ final class LogPlace {
 
     /** The file for a mount; {@link #NOWHERE}, and a line about it, if this user has no fitting directory. */
     static Path of(Path data, Path directory) throws IOException {
-        int uid = (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+        int uid = ProcessFiles.uid(ProcessFiles.SELF);
         List<Path> places = places(uid, System.getenv());
         Path file = new LogPlace(uid).in(places, NameText.of(data.getFileName()) + ".log", directory.toRealPath());
         if (file == null) {

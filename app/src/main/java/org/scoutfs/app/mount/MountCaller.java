@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.scoutfs.common.system.ProcessEnd;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Whoever waits for a mount, and may be killed meanwhile.
@@ -83,7 +84,7 @@ final class MountCaller {
         long ancestor = ProcessHandle.current().pid();
         while (ancestor > 1 && ancestor != pid) {
             List<String> stat = ProcessEnd.stat(ancestor);
-            ancestor = stat.isEmpty() ? 0 : Long.parseLong(stat.get(ProcessEnd.PARENT));
+            ancestor = stat.isEmpty() ? 0 : Long.parseLong(stat.get(ProcessFiles.PARENT));
         }
         return ancestor == pid;
     }

@@ -19,6 +19,7 @@ import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * The daemon of a mount on this host, as {@code scoutfs restart} finds it in {@code /proc}.
@@ -51,14 +52,10 @@ record RunningDaemon(long pid, List<String> words) {
         return NameText.path(fromEnd(1));
     }
 
-    private Path proc(String name) {
-        return Path.of("/proc", Long.toString(pid), name);
-    }
-
     /** One in a container has other files under the paths of this release. */
     private boolean seesOurMounts() {
         try {
-            return Files.isSameFile(proc("root"), Path.of("/"));
+            return Files.isSameFile(ProcessFiles.path(pid, "root"), Path.of("/"));
         } catch (IOException e) {
             return false;
         }
@@ -67,7 +64,7 @@ record RunningDaemon(long pid, List<String> words) {
     /** Whether the user of this process is its user. */
     boolean isOurs() {
         try {
-            return (Integer) Files.getAttribute(proc(""), "unix:uid") == MountCalls.geteuid();
+            return ProcessFiles.uid(pid) == MountCalls.geteuid();
         } catch (IOException e) {
             return false;
         }
@@ -132,7 +129,7 @@ record RunningDaemon(long pid, List<String> words) {
             String[] parts = entry.split("=", 2);
             environment.put(parts[0], parts[parts.length - 1]);
         }
-        Path log = Files.readSymbolicLink(proc("fd/2"));
+        Path log = Files.readSymbolicLink(ProcessFiles.path(pid, "fd/2"));
         return DaemonLauncher.command(
                 MountWords.split(List.of(fromEnd(3))),
                 NameText.path(fromEnd(2)),

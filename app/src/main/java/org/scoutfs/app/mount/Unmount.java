@@ -1,8 +1,6 @@
 package org.scoutfs.app.mount;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +20,7 @@ import org.scoutfs.fuse.mount.FuseConnection;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.mount.MountUsers;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /** Takes a mount off its directory and waits for its daemon's end. Asks no mount, since each may hang. */
 public final class Unmount {
@@ -247,8 +246,7 @@ public final class Unmount {
 
     private static String unit(long pid) {
         try {
-            Path file = Path.of("/proc", Long.toString(pid), "cgroup");
-            Matcher unit = UNIT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+            Matcher unit = UNIT.matcher(ProcessFiles.PROC.read(pid, "cgroup"));
             return unit.find() ? unit.group(1) : "";
         } catch (IOException e) {
             // it has just ended

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.common.mounts.ClusterLocks.Answer;
 import org.scoutfs.common.mounts.ClusterLocks.Member;
 import org.scoutfs.device.DeviceNumber;
+import org.scoutfs.device.KernelLocks;
 import org.scoutfs.error.Errno;
 import org.scoutfs.filelock.ListedLock;
 import org.scoutfs.filelock.LockReport;
@@ -47,16 +48,16 @@ class LockListLimitsTest {
         Path file = Files.writeString(dir.resolve("locks"), lines);
         DeviceNumber device = new DeviceNumber(0, 47);
 
-        assertThat(KernelLocks.read(file, device))
-                .isEqualTo(new KernelLocks(
-                        List.of(
-                                ofKernel(5, false, true, 99, false, 10),
-                                ofKernel(5, false, false, Long.MAX_VALUE, true, 11),
-                                ofKernel(5, false, true, 7, true, 0),
-                                ofKernel(6, true, false, Long.MAX_VALUE, false, 12)),
-                        false));
-        Files.writeString(file, "other\n".repeat(KernelLocks.MAX_LINES) + lines);
-        assertThat(KernelLocks.read(file, device)).isEqualTo(new KernelLocks(List.of(), true));
+        KernelLocks all = KernelLocks.read(file, 6, lock -> device.equals(lock.device()));
+        assertThat(all.cut()).isFalse();
+        assertThat(all.locks().stream().map(FileLockFiles::listed))
+                .containsExactly(
+                        ofKernel(5, false, true, 99, false, 10),
+                        ofKernel(5, false, false, Long.MAX_VALUE, true, 11),
+                        ofKernel(5, false, true, 7, true, 0),
+                        ofKernel(6, true, false, Long.MAX_VALUE, false, 12));
+        Files.writeString(file, "other\n".repeat(6) + lines);
+        assertThat(KernelLocks.read(file, 6, _ -> true)).isEqualTo(new KernelLocks(List.of(), true));
     }
 
     @Test

@@ -20,6 +20,7 @@ import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountOwner;
 import org.scoutfs.common.mounts.MountedDevices;
 import org.scoutfs.common.system.ProcessEnd;
+import org.scoutfs.libc.ProcessFiles;
 
 /** Commands take the mount that the caller sees at a path, whatever else has or had that path. */
 @Tag("slow")
@@ -59,7 +60,7 @@ class NamedMountIT {
 
     private static boolean lives(ProcessHandle process) {
         List<String> stat = ProcessEnd.stat(process.pid());
-        return !stat.isEmpty() && !stat.get(ProcessEnd.STATE).equals("Z");
+        return !stat.isEmpty() && !stat.get(ProcessFiles.STATE).equals("Z");
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.scoutfs.common.system.ProcessText;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.mount.MountedDevice;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /** The scoutfs mounts in this process's mount table, and their daemons. Reads {@code /proc}, never the mounts. */
 public final class LocalMounts {
@@ -77,7 +78,7 @@ public final class LocalMounts {
     /** False for a process in a mount namespace that has another volume there. */
     private static boolean seesTheSame(ProcessHandle process, Path directory) {
         try {
-            return devicesAt(MountTable.ofThread((int) process.pid()), directory)
+            return devicesAt(MountTable.ofThread(process.pid()), directory)
                     .equals(devicesAt(MountTable.read(), directory));
         } catch (IOException e) {
             // It has just ended.
@@ -103,7 +104,7 @@ public final class LocalMounts {
         Path directory = words.size() > 2 ? realPath(daemon, words.getLast()) : null;
         try {
             return directory != null
-                    && devicesAt(MountTable.ofThread((int) daemon.pid()), directory)
+                    && devicesAt(MountTable.ofThread(daemon.pid()), directory)
                             .contains(mount.device())
                     && Objects.equals(realPath(daemon, words.get(words.size() - 2)), realPath(daemon, mount.source()));
         } catch (IOException e) {
@@ -182,7 +183,7 @@ public final class LocalMounts {
             if (word.startsWith("/")) {
                 return real(NameText.path(word));
             }
-            Path workingDirectory = Files.readSymbolicLink(Path.of("/proc", Long.toString(process.pid()), "cwd"));
+            Path workingDirectory = Files.readSymbolicLink(ProcessFiles.path(process.pid(), "cwd"));
             return real(NameText.path(NameText.of(workingDirectory) + "/" + word));
         } catch (IOException e) {
             // gone, or not for us to see

@@ -17,6 +17,7 @@ import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.ledger.LedgerMemory;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Finds the daemon of a mount by the mount's device number. A path does not identify a mount: other namespaces have
@@ -85,7 +86,7 @@ public final class MountOwner {
      * @throws NoSuchFileException if it has none
      */
     public static Path ledger(long pid) throws IOException {
-        Path descriptors = Path.of("/proc", Long.toString(pid), "fd");
+        Path descriptors = ProcessFiles.path(pid, "fd");
         try (DirectoryStream<Path> open = Files.newDirectoryStream(descriptors)) {
             for (Path link : open) {
                 if (isLedger(link)) {

@@ -7,10 +7,10 @@ import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.fuse.caller.CallerState;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.notify.NotificationBatch;
 import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Tells the kernel that a file has at least some size. The message takes the lock of the last page, after the kernel

@@ -1,12 +1,12 @@
 package org.scoutfs.fuse.caller;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.Reason;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Whether this process may touch the memory of its callers, which most ioctls need; said once, and once more if it
@@ -39,18 +39,13 @@ public final class CallerAccess {
             if (scope.equals(YAMA_NOBODY)) {
                 return YAMA + " is 3, which forbids it to everybody until the next boot";
             }
-            for (String line : Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
-                if (line.startsWith("CapEff:")) {
-                    long effective = Long.parseUnsignedLong(line.substring(7).strip(), 16);
-                    return (effective >>> CAP_SYS_PTRACE & 1) != 0
-                            ? ""
-                            : "this process lacks CAP_SYS_PTRACE, which it needs for callers of other users";
-                }
-            }
+            long effective = Long.parseUnsignedLong(ProcessFiles.PROC.status(ProcessFiles.SELF, "CapEff"), 16);
+            return (effective >>> CAP_SYS_PTRACE & 1) != 0
+                    ? ""
+                    : "this process lacks CAP_SYS_PTRACE, which it needs for callers of other users";
         } catch (IOException | NumberFormatException e) {
             return "cannot find out whether it is allowed: " + Reason.of(e);
         }
-        return "/proc/self/status does not tell capabilities";
     }
 
     public void refused(int tid, Errno why) {

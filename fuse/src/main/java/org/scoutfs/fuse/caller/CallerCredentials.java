@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Credentials;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Who sent a request. Ids come with it; groups and capabilities are read from {@code /proc} when an operation first
@@ -14,7 +15,7 @@ import org.scoutfs.fs.Credentials;
  * thread, set anew for each request.
  */
 public final class CallerCredentials implements Credentials {
-    private static final boolean IN_INITIAL_NAMESPACE = RootRights.isInitial(RootRights.userNamespace("self"));
+    private static final boolean IN_INITIAL_NAMESPACE = ProcessFiles.isInInitialUserNamespace();
 
     private final ProcessFiles files;
 
@@ -183,16 +184,9 @@ public final class CallerCredentials implements Credentials {
     }
 
     private void parse(String status) {
-        for (String line : status.split("\n", -1)) {
-            if (line.startsWith("Groups:")) {
-                String[] words = line.substring(7).trim().split("[ \t]+", -1);
-                groups = new int[words.length];
-                for (int i = 0; i < words.length; i++) {
-                    groups[i] = words[i].isEmpty() ? gid : Integer.parseUnsignedInt(words[i]);
-                }
-            } else if (line.startsWith("CapEff:")) {
-                effective = Long.parseUnsignedLong(line.substring(7).trim(), 16);
-            }
-        }
+        groups = Arrays.stream(ProcessFiles.field(status, "Groups").split("[ \t]+", -1))
+                .mapToInt(word -> word.isEmpty() ? gid : Integer.parseUnsignedInt(word))
+                .toArray();
+        effective = Long.parseUnsignedLong("0" + ProcessFiles.field(status, "CapEff"), 16);
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * What {@code /proc} says of a caller: whether it has left the getdents(2) that a reply was for, or is being killed.
@@ -75,13 +76,13 @@ public final class CallerState {
 
     /** @param status as in {@code /proc/TID/status} */
     static boolean isDying(String status) {
-        long own = signals(status, "SigPnd:");
+        long own = signals(status, "SigPnd");
         if ((own & KILL) != 0) {
             return true;
         }
-        long dumps = (own | signals(status, "ShdPnd:")) & DUMPS;
+        long dumps = (own | signals(status, "ShdPnd")) & DUMPS;
         return dumps != 0
-                && (dumps & ~(signals(status, "SigBlk:") | signals(status, "SigIgn:") | signals(status, "SigCgt:")))
+                && (dumps & ~(signals(status, "SigBlk") | signals(status, "SigIgn") | signals(status, "SigCgt")))
                         != 0
                 && status.contains("\nTracerPid:\t0\n");
     }
@@ -91,8 +92,8 @@ public final class CallerState {
         try {
             String status = files.read(tid, "status");
             // A signal of the process is for the thread that it has woken, whose further wait only a kill ends.
-            long shared = status.contains("\nState:\tD") ? signals(status, "ShdPnd:") : 0;
-            return ((signals(status, "SigPnd:") | shared) & ~signals(status, "SigBlk:")) != 0;
+            long shared = status.contains("\nState:\tD") ? signals(status, "ShdPnd") : 0;
+            return ((signals(status, "SigPnd") | shared) & ~signals(status, "SigBlk")) != 0;
         } catch (IOException | NumberFormatException e) {
             return false;
         }
@@ -121,26 +122,19 @@ public final class CallerState {
     }
 
     private static boolean hasEndingSignal(String status) {
-        long pending = signals(status, "SigPnd:") | signals(status, "ShdPnd:");
-        return (pending & ~signals(status, "SigBlk:") & ~HARMLESS) != 0;
+        long pending = signals(status, "SigPnd") | signals(status, "ShdPnd");
+        return (pending & ~signals(status, "SigBlk") & ~HARMLESS) != 0;
     }
 
     /** Bit n - 1 for signal n. */
     private static long signals(String status, String name) {
-        int at = status.indexOf("\n" + name);
-        if (at < 0) {
-            return 0;
-        }
-        int start = at + 1 + name.length();
-        return Long.parseUnsignedLong(
-                status.substring(start, status.indexOf('\n', start)).strip(), 16);
+        return Long.parseUnsignedLong("0" + ProcessFiles.field(status, name), 16);
     }
 
     /** Whether it is umount(8), or a program that is called like that. */
     public boolean isUnmounting(int tid) {
         try {
-            String program = files.read(tid, "comm");
-            return program.equals("umount\n");
+            return files.name(tid).equals("umount");
         } catch (IOException e) {
             return false;
         }
@@ -160,10 +154,7 @@ public final class CallerState {
      */
     public long userTicks(int tid) {
         try {
-            String stat = files.read(tid, "stat");
-            // The second field is the program's name in parentheses, any bytes; utime is field 14.
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            return Long.parseLong(fields[11]);
+            return Long.parseLong(files.stat(tid).get(ProcessFiles.USER_TICKS));
         } catch (NoSuchFileException e) {
             return Long.MAX_VALUE;
         } catch (IOException | RuntimeException e) {
@@ -177,8 +168,7 @@ public final class CallerState {
      */
     public char state(int tid) {
         try {
-            String stat = files.read(tid, "stat");
-            return stat.charAt(stat.lastIndexOf(')') + 2);
+            return files.stat(tid).get(ProcessFiles.STATE).charAt(0);
         } catch (NoSuchFileException e) {
             return 'X';
         } catch (IOException | RuntimeException e) {

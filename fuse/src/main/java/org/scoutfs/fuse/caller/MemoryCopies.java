@@ -10,6 +10,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.fs.BorrowedBytes;
 import org.scoutfs.host.HostThreads;
 import org.scoutfs.libc.PageMemory;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Copies from and to the memory of other processes, on threads that do nothing else.

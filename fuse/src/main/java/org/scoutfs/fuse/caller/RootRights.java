@@ -2,14 +2,11 @@ package org.scoutfs.fuse.caller;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.fs.Capability;
 import org.scoutfs.libc.CFunction;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A trick of {@code only_root}: remembers whether a caller is root with all its rights over files, so that there is
@@ -65,19 +62,5 @@ final class RootRights {
         memory.set(JAVA_INT, 0, VERSION_3);
         memory.set(JAVA_INT, 4, tid);
         return CAPGET.call(memory.address(), memory.address() + 8) == 0 && (memory.get(JAVA_INT, 8) & ALL) == ALL;
-    }
-
-    /** The kernel gives this number to the user namespace that it begins with (PROC_USER_INIT_INO). */
-    static boolean isInitial(@Nullable Path userNamespace) {
-        return userNamespace != null && userNamespace.toString().equals("user:[4026531837]");
-    }
-
-    /** Null if it cannot be found out, and on kernels that have none. */
-    static @Nullable Path userNamespace(String pid) {
-        try {
-            return Files.readSymbolicLink(Path.of("/proc", pid, "ns", "user"));
-        } catch (IOException e) {
-            return null;
-        }
     }
 }

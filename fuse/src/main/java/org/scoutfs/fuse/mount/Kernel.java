@@ -1,8 +1,8 @@
 package org.scoutfs.fuse.mount;
 
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.transport.FuseDevice;
+import org.scoutfs.libc.ProcessFiles;
 
 /** The kernel's side of one mount: {@link KernelMount}, or a model in the simulation. Safe for all threads. */
 public interface Kernel {

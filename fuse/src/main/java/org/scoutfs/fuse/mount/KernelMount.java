@@ -10,7 +10,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +20,11 @@ import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.caller.KernelTicks;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.transport.FuseDevice;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Attaches a descriptor of {@code /dev/fuse} to a directory and takes it off again (spec/fuse/life-cycle.md#mounting
@@ -39,10 +38,6 @@ public final class KernelMount implements Kernel {
     private static final String BLOCK_DEVICE_TYPE = "fuseblk";
     private static final String DEVICE = "/dev/fuse";
     private static final String HELPER = "fusermount3";
-    private static final Path USER_NAMESPACE = Path.of("/proc/self/ns/user");
-
-    /** The number is the kernel's for the one that it starts with. */
-    private static final String FIRST_USER_NAMESPACE = "user:[4026531837]";
 
     private static final Path SELINUX = Path.of("/sys/fs/selinux/enforce");
 
@@ -134,17 +129,7 @@ public final class KernelMount implements Kernel {
 
     /** Whether this process belongs to root of the machine, and not to that of a container with users of its own. */
     public static boolean isRealRoot() {
-        if (MountCalls.geteuid() != 0) {
-            return false;
-        }
-        try {
-            return NameText.of(Files.readSymbolicLink(USER_NAMESPACE)).equals(FIRST_USER_NAMESPACE);
-        } catch (NoSuchFileException e) {
-            // A kernel without user namespaces.
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+        return MountCalls.geteuid() == 0 && ProcessFiles.isInInitialUserNamespace();
     }
 
     /** The connection with the kernel; closed by {@link #closeDevice}. */

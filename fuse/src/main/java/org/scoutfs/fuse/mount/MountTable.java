@@ -11,6 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * What {@code /proc/self/mountinfo} says: the only way for a daemon to learn about its own mount, since one that asks
@@ -72,8 +73,8 @@ public final class MountTable {
     }
 
     /** As a thread sees it, which may be in another mount namespace or have another root. */
-    public static MountTable ofThread(int tid) throws IOException {
-        return read(Path.of("/proc", Integer.toString(tid), "mountinfo"));
+    public static MountTable ofThread(long tid) throws IOException {
+        return read(ProcessFiles.path(tid, "mountinfo"));
     }
 
     static MountTable read(Path file) throws IOException {

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Who keeps a mounted file system from going away, as far as this process may see it. No file system is asked, so it
@@ -66,16 +67,14 @@ public final class MountUsers {
         if (isOfAnother(device)) {
             return users;
         }
-        Set<Path> namespaces = new HashSet<>();
-        Path own = namespace(PROC.resolve("thread-self"));
-        if (own != null) {
-            namespaces.add(own);
-        }
+        Set<String> namespaces = new HashSet<>();
+        namespaces.add(ProcessFiles.namespace(ProcessFiles.PROC.ownThread(), "mnt"));
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
             for (Path process : processes) {
-                Use use = use(process, device, namespaces);
+                long pid = Long.parseLong(process.getFileName().toString());
+                Use use = use(pid, device, namespaces);
                 if (use != null) {
-                    users.add(new User(Long.parseLong(process.getFileName().toString()), program(process), use));
+                    users.add(new User(pid, text(pid, "comm").strip(), use));
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
@@ -91,14 +90,14 @@ public final class MountUsers {
         return users.size() > MAX_NAMED ? named + " and " + (users.size() - MAX_NAMED) + " more" : named;
     }
 
-    private static @Nullable Use use(Path process, DeviceNumber device, Set<Path> namespaces) {
-        if (isOn(process.resolve("cwd"), device) || isOn(process.resolve("root"), device)) {
+    private static @Nullable Use use(long pid, DeviceNumber device, Set<String> namespaces) {
+        if (isOn(ProcessFiles.path(pid, "cwd"), device) || isOn(ProcessFiles.path(pid, "root"), device)) {
             return Use.WORKS_THERE;
         }
-        if (isOn(process.resolve("exe"), device) || maps(process, device)) {
+        if (isOn(ProcessFiles.path(pid, "exe"), device) || maps(pid, device)) {
             return Use.HAS_FILES_MAPPED;
         }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(process.resolve("fd"))) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(ProcessFiles.path(pid, "fd"))) {
             for (Path file : files) {
                 if (isOn(file, device)) {
                     return Use.HAS_FILES_OPEN;
@@ -108,8 +107,8 @@ public final class MountUsers {
             // gone, or another user's
             return null;
         }
-        Path namespace = namespace(process);
-        return namespace != null && namespaces.add(namespace) && isMounted(process, device) ? Use.HAS_IT_MOUNTED : null;
+        String namespace = ProcessFiles.namespace(pid, "mnt");
+        return !namespace.isEmpty() && namespaces.add(namespace) && isMounted(pid, device) ? Use.HAS_IT_MOUNTED : null;
     }
 
     /** Numbers are given again, and that of a mount that has just ended may mean any file system. */
@@ -131,9 +130,9 @@ public final class MountUsers {
     }
 
     /** {@code FROM-TO PERMISSIONS OFFSET MAJ:MIN INODE FILE}, the device in hexadecimal. */
-    private static boolean maps(Path process, DeviceNumber device) {
+    private static boolean maps(long pid, DeviceNumber device) {
         String wanted = "%02x:%02x".formatted(device.major(), device.minor());
-        for (String line : text(process.resolve("maps")).split("\n", -1)) {
+        for (String line : text(pid, "maps").split("\n", -1)) {
             String[] words = line.split(" ", 5);
             if (words.length == 5 && words[3].equals(wanted)) {
                 return true;
@@ -142,32 +141,19 @@ public final class MountUsers {
         return false;
     }
 
-    private static boolean isMounted(Path process, DeviceNumber device) {
+    private static boolean isMounted(long pid, DeviceNumber device) {
         try {
-            return MountTable.read(process.resolve("mountinfo")).entries().stream()
+            return MountTable.ofThread(pid).entries().stream()
                     .anyMatch(entry -> entry.device().equals(device.toString()) && isOurs(entry));
         } catch (IOException e) {
             return false;
         }
     }
 
-    /** The link's text tells namespaces apart. Null for a process that this one may not look into. */
-    private static @Nullable Path namespace(Path process) {
-        try {
-            return Files.readSymbolicLink(process.resolve("ns/mnt"));
-        } catch (IOException e) {
-            return null;
-        }
-    }
-
-    private static String program(Path process) {
-        return text(process.resolve("comm")).strip();
-    }
-
     /** Empty if it is gone or not for us. */
-    private static String text(Path file) {
+    private static String text(long pid, String name) {
         try {
-            return NameText.decode(Files.readAllBytes(file));
+            return NameText.decode(Files.readAllBytes(ProcessFiles.path(pid, name)));
         } catch (IOException e) {
             return "";
         }

@@ -1,7 +1,6 @@
 package org.scoutfs.fuse.operation;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import org.scoutfs.fuse.mount.MountFlag;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Descriptors of a thread that sleeps until we answer, as {@code /proc} shows them: a stat of the file would come back
@@ -104,7 +104,7 @@ final class ProcessDescriptors implements CallerDescriptors {
 
     @Override
     public boolean hasWritable(long ino, boolean forWriting) {
-        try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc", Integer.toString(tid), "fdinfo"))) {
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(ProcessFiles.path(tid, "fdinfo"))) {
             for (Path file : open) {
                 if (isWritable(Integer.parseInt(file.getFileName().toString()), ino, forWriting)) {
                     return true;
@@ -139,28 +139,18 @@ final class ProcessDescriptors implements CallerDescriptors {
     }
 
     private Shown read(int descriptor) throws FsException {
-        Path file = Path.of("/proc", Integer.toString(tid), "fdinfo", Integer.toString(descriptor));
         try {
-            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-            String ino = value(text, "ino");
+            String text = ProcessFiles.PROC.read(tid, "fdinfo/" + descriptor);
+            String ino = ProcessFiles.field(text, "ino");
             return new Shown(
-                    Integer.parseInt(value(text, "flags"), 8),
-                    Integer.parseInt(value(text, "mnt_id")),
+                    Integer.parseInt(ProcessFiles.field(text, "flags"), 8),
+                    Integer.parseInt(ProcessFiles.field(text, "mnt_id")),
                     ino.isEmpty() ? NOT_SHOWN : Long.parseUnsignedLong(ino));
         } catch (IOException e) {
             throw new FsException(Errno.EBADF, "no descriptor " + descriptor, e);
         } catch (NumberFormatException e) {
-            throw new FsException(Errno.EBADF, file + " cannot be understood", e);
+            throw new FsException(Errno.EBADF, "fdinfo of descriptor " + descriptor + " cannot be understood", e);
         }
-    }
-
-    private static String value(String text, String name) {
-        for (String line : text.split("\n", -1)) {
-            if (line.startsWith(name + ":")) {
-                return line.substring(name.length() + 1).strip();
-            }
-        }
-        return "";
     }
 
     private MountTable.@Nullable Entry place(int mountId) {

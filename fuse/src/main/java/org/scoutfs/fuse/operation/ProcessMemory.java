@@ -3,7 +3,6 @@ package org.scoutfs.fuse.operation;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -11,6 +10,7 @@ import org.scoutfs.fs.BorrowedBytes;
 import org.scoutfs.fuse.caller.MemoryCopies;
 import org.scoutfs.fuse.ioctl.CallerMemory;
 import org.scoutfs.host.CallerThread;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Memory of a thread that sleeps in the kernel until we answer, so that its id stays its own and its process cannot
@@ -105,8 +105,7 @@ final class ProcessMemory implements CallerMemory {
     }
 
     private long readFile(long address, MemorySegment to) {
-        Path memory = Path.of("/proc", Integer.toString(tid), "mem");
-        try (FileChannel channel = FileChannel.open(memory, StandardOpenOption.READ)) {
+        try (FileChannel channel = FileChannel.open(ProcessFiles.path(tid, "mem"), StandardOpenOption.READ)) {
             return address < 0 ? 0 : channel.read(to.asByteBuffer(), address);
         } catch (IOException e) {
             return 0;

@@ -1,7 +1,6 @@
 package org.scoutfs.fuse.operation;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
@@ -20,6 +19,7 @@ import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.ioctl.TiedMarks;
 import org.scoutfs.fuse.protocol.Terms;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.vfs.Vfs;
 
 /** What the operations of one mount share. Safe for all threads. */
@@ -92,7 +92,7 @@ public final class Session {
     }
 
     static boolean isThreadAlive(int id) {
-        return Files.exists(Path.of("/proc/" + id));
+        return Files.exists(ProcessFiles.path(id, ""));
     }
 
     boolean disconnected() {

@@ -1,6 +1,5 @@
 package org.scoutfs.fuse.transport;
 
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,6 +11,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostThreads;
 import org.scoutfs.host.Uninterruptibly;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A trick, the scheduling hint for reader threads: the caller of a request continues on the processor of the reader
@@ -42,9 +42,6 @@ final class Courtesy implements AutoCloseable {
     private static final long FAST_NANOS = 500_000;
 
     private static final long TICK_NANOS = 1_000_000;
-
-    /** Number, name and state of a thread are in so many. */
-    private static final int STAT_BYTES = 64;
 
     /** Ticks without a request after which a reader counts as idle. */
     private static final int QUIET_TICKS = 50;
@@ -238,15 +235,9 @@ final class Courtesy implements AutoCloseable {
 
     /** Asked hundreds of times a second where callers wait for commits. */
     private static boolean isRunnable(int tid) {
-        try (FileInputStream stat = new FileInputStream("/proc/self/task/" + tid + "/stat")) {
-            // "17 (fuse-ring-0) R ..."
-            byte[] start = new byte[STAT_BYTES];
-            int at = stat.read(start) - 1;
-            while (start[at] != ')') {
-                at--;
-            }
-            return start[at + 2] == 'R';
-        } catch (IOException | IndexOutOfBoundsException e) {
+        try {
+            return ProcessFiles.PROC.status(tid, "State").startsWith("R");
+        } catch (IOException e) {
             // It has ended.
             return false;
         }

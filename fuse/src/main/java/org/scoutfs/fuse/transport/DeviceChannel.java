@@ -2,13 +2,13 @@ package org.scoutfs.fuse.transport;
 
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.RequestKind;
 import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.PageMemory;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * {@code read(2)} and {@code write(2)} on {@code /dev/fuse}.

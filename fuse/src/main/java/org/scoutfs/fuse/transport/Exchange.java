@@ -4,11 +4,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.caller.CallerCredentials;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.RequestKind;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A place for a request and its reply, with what has to be known about the current request. Used by the reader that has

@@ -8,10 +8,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostThreads;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * All readers of one mount: of the device alone, or over io_uring one pool for each processor's queue and one reader of

@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
@@ -15,6 +14,7 @@ import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.fuse.protocol.Wire.InHeader;
 import org.scoutfs.fuse.protocol.Wire.OutHeader;
 import org.scoutfs.fuse.protocol.Wire.ReadIn;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * One entry of a {@link RingQueue}: the memory of one request and its reply.

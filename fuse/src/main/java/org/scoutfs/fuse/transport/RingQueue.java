@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.protocol.Wire;
-import org.scoutfs.libc.Platform;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * FUSE over io_uring (spec/fuse/transport.md#fuse-over-io_uring): the queue of one processor. The kernel puts a request
@@ -342,7 +342,7 @@ public final class RingQueue implements AutoCloseable {
 
         @Override
         public int open() {
-            tid = Platform.threadId();
+            tid = ProcessFiles.PROC.ownThread();
             return queue.open();
         }
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.Reason;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Whether FUSE over io_uring can be used here (spec/fuse/transport.md#fuse-over-io_uring), and what it needs to know of
@@ -16,8 +17,6 @@ public final class RingSupport {
     private static final Path SWITCH = Path.of("/sys/module/fuse/parameters/enable_uring");
     private static final Path POSSIBLE = Path.of("/sys/devices/system/cpu/possible");
     private static final Path ONLINE = Path.of("/sys/devices/system/cpu/online");
-    private static final Path STATUS = Path.of("/proc/self/status");
-    private static final String ALLOWED = "Cpus_allowed_list:";
 
     private RingSupport() {}
 
@@ -56,15 +55,10 @@ public final class RingSupport {
         }
         try {
             String online = Files.readString(ONLINE, StandardCharsets.US_ASCII).strip();
-            for (String line : Files.readAllLines(STATUS, StandardCharsets.ISO_8859_1)) {
-                if (line.startsWith(ALLOWED)) {
-                    String allowed = line.substring(ALLOWED.length()).strip();
-                    return count(allowed) < count(online)
-                            ? "this process may run on processors " + allowed + " of " + online + " only"
-                            : "";
-                }
-            }
-            return "";
+            String allowed = ProcessFiles.PROC.status(ProcessFiles.SELF, "Cpus_allowed_list");
+            return count(allowed) < count(online)
+                    ? "this process may run on processors " + allowed + " of " + online + " only"
+                    : "";
         } catch (IOException | NumberFormatException e) {
             return Reason.of(e);
         }

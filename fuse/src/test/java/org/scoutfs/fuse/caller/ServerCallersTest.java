@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.fs.Capability;
+import org.scoutfs.libc.ProcessFiles;
 
 /** What {@code /proc} says of the threads of servers. */
 class ServerCallersTest {
@@ -18,7 +19,7 @@ class ServerCallersTest {
     private final Map<String, String> proc = new HashMap<>();
     private final CallerCredentials caller = new CallerCredentials(new ProcessFiles() {
         @Override
-        public String read(int tid, String name) throws IOException {
+        public String read(long tid, String name) throws IOException {
             String text = proc.get(tid + "/" + name);
             if (text == null) {
                 throw new NoSuchFileException(name);

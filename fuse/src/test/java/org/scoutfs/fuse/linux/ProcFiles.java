@@ -5,8 +5,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.ProcessFiles;
 
 /** {@code /proc} for the threads of programs, in the formats of proc(5) as far as the daemon reads them. */
 final class ProcFiles implements ProcessFiles {
@@ -49,8 +49,8 @@ final class ProcFiles implements ProcessFiles {
     }
 
     @Override
-    public String read(int tid, String name) throws IOException {
-        Task task = tasks.get(tid);
+    public String read(long tid, String name) throws IOException {
+        Task task = tasks.get((int) tid);
         if (task == null) {
             throw new NoSuchFileException("/proc/" + tid + "/" + name);
         }

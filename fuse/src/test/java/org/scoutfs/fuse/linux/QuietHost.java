@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.host.ForwardingHost;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A host on which the daemon does nothing merely because time has passed, and which on a real machine can tell when the

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.transport.FuseDevice;
+import org.scoutfs.libc.ProcessFiles;
 
 /** A real kernel or the model, with a record of the requests that the daemon reads from it. Safe for all threads. */
 final class RecordingKernel implements Kernel, FuseDevice {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.transport.FuseDevice;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A model of Linux with one FUSE mount, which has {@code default_permissions} and {@code allow_other}. Give it to

@@ -2,10 +2,10 @@ package org.scoutfs.fuse.operation;
 
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.transport.FuseDevice;
+import org.scoutfs.libc.ProcessFiles;
 
 /** For tests that hand requests to a dispatcher themselves: nothing is mounted, and each notification fails. */
 final class DeafKernel implements Kernel {

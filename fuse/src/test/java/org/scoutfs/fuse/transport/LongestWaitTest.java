@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.fuse.caller.CallerState;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostTimer;
 import org.scoutfs.host.WallTime;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Where the kernel ends a mount that does not answer in time, a request that waits for offline data is answered before.

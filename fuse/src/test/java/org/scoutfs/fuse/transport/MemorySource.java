@@ -3,10 +3,10 @@ package org.scoutfs.fuse.transport;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
 import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.Wire;
+import org.scoutfs.libc.ProcessFiles;
 
 /** A connection that a test plays the kernel of: one request at a time, and what was answered. */
 public final class MemorySource implements Source, Port {

@@ -32,7 +32,6 @@ import org.scoutfs.fuse.FuseOptions;
 import org.scoutfs.fuse.Mounted;
 import org.scoutfs.fuse.Transport;
 import org.scoutfs.fuse.caller.CallerState;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Wire.InHeader;
 import org.scoutfs.fuse.protocol.Wire.ReadIn;
@@ -41,6 +40,7 @@ import org.scoutfs.ledger.Ledger;
 import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.Platform;
+import org.scoutfs.libc.ProcessFiles;
 
 /** The memory for requests has one limit, however many processors a host has. */
 class RingBudgetTest {

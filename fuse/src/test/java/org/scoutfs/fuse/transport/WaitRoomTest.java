@@ -9,8 +9,8 @@ import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fuse.caller.CallerState;
-import org.scoutfs.fuse.caller.ProcessFiles;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ProcessFiles;
 
 /** How the room for waiting requests is shared, and what happens where the kernel's limit cannot be raised. */
 class WaitRoomTest {

@@ -28,10 +28,10 @@ class ClusterDemoIT {
 
         assertThat(result.exitCode()).as(result.toString()).isZero();
         assertThat(result.out())
-                .containsPattern("kill -9 +m[0-2], the leader")
+                .containsPattern("kill -9 +mnt[12]?, the leader")
                 .containsPattern("verify +all [1-9][0-9]* files that were synced")
-                .contains("no leader", "Unmounted and removed.");
-        assertThat(result.out().lines().filter(line -> line.matches("service +m[0-2] was without for \\d+\\.\\d\\d s")))
+                .contains("Unmounted and removed.");
+        assertThat(result.out().lines().filter(line -> line.matches("service +mnt[12]? was without for \\d+\\.\\d\\d s")))
                 .hasSize(2);
         assertThat(dir.resolve("volume")).doesNotExist();
         assertThat(LocalMounts.all()).noneMatch(mount -> mount.directory().startsWith(dir));

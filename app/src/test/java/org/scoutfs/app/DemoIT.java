@@ -1,22 +1,19 @@
 package org.scoutfs.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.testing.Needs;
 
-/** The demonstration from start to end with a small tree. */
+/** The demo from start to end. */
 class DemoIT {
     private static final String[] ARCHIVED_RELEASED_RECALLED = {
         "pour     24.00 MiB went into a data device of 16.00 MiB",
@@ -29,41 +26,37 @@ class DemoIT {
     @TempDir
     private Path dir;
 
-    @BeforeEach
-    void makeSource() throws IOException {
-        Path source = Files.createDirectories(dir.resolve("source/a/b"));
-        Files.writeString(source.resolve("text"), "text");
-        Files.write(source.resolve("large"), new byte[3_000_001]);
-        Files.createSymbolicLink(source.resolve("link"), Path.of("../nowhere"));
-        Files.setAttribute(source.resolve("text"), "unix:mode", 04751);
-        Files.setLastModifiedTime(
-                source.resolve("text"), FileTime.from(Instant.ofEpochSecond(1_000_000_000, 123_456_789)));
-    }
-
+    /** A user namespace with another uid takes root's rights away, and leaves the build readable. */
     @Test
-    void runsWithoutFuse() throws IOException, InterruptedException {
-        Scoutfs.Result result = Scoutfs.run(dir, "demo", "volume", "--source", "source", "--embedded", "--cleanup");
+    void runsWithoutRoot() throws IOException, InterruptedException {
+        Needs.root();
+        Process demo = new ProcessBuilder(
+                        "unshare",
+                        "--map-user=1000",
+                        "--map-group=1000",
+                        System.getProperty("scoutfs.root") + "/scoutfs",
+                        "demo",
+                        "volume",
+                        "--cleanup")
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String out = demo.inputReader(UTF_8).readAllAsString();
 
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).contains("5 entries, 2.86 MiB", "--embedded was given", "is as copied", "MetaData");
-        assertThat(result.out()).containsSubsequence(ARCHIVED_RELEASED_RECALLED);
+        assertThat(demo.waitFor()).as(out).isZero();
+        assertThat(out).contains("in this process").containsSubsequence(ARCHIVED_RELEASED_RECALLED);
         assertThat(dir.resolve("volume")).doesNotExist();
     }
 
     @Test
-    @Tag("slow")
-    void leavesFilesAloneThatHaveItsNames() throws IOException, InterruptedException {
-        Files.createDirectory(dir.resolve("source/report"));
-        Path own = Files.createDirectories(dir.resolve("volume/store")).resolve("own");
-        Files.writeString(own, "own");
+    void leavesADirectoryWithFilesAlone() throws IOException, InterruptedException {
+        Path own = Files.writeString(dir.resolve("own"), "own");
 
-        Scoutfs.Result result = Scoutfs.run(dir, "demo", "volume", "--source", "source", "--embedded", "--cleanup");
+        Scoutfs.Result result = Scoutfs.run(dir, "demo", ".", "--cleanup");
 
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).contains("'report-2'", "volume/store-2", "is as copied");
-        try (Stream<Path> left = Files.walk(dir.resolve("volume"))) {
-            assertThat(left).containsExactly(dir.resolve("volume"), own.getParent(), own);
-        }
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("is not empty");
+        assertThat(own).hasContent("own");
     }
 
     /** SIGTERM and SIGINT run the same hook, and a test's children may have been told to ignore SIGINT. */
@@ -73,10 +66,9 @@ class DemoIT {
         Needs.fuse();
         Path out = dir.resolve("out");
         Path err = dir.resolve("err");
-        // the default source is large: the demonstration is far from its end
         Process demo = Scoutfs.start(dir, out, err, "demo", "volume");
         try {
-            await().atMost(60, TimeUnit.SECONDS).until(() -> Scoutfs.read(out).contains("archive  "));
+            await().atMost(60, TimeUnit.SECONDS).until(() -> Scoutfs.read(out).contains("mount  "));
         } finally {
             demo.destroy();
         }
@@ -94,8 +86,7 @@ class DemoIT {
         Scoutfs.Result result = Scoutfs.run(300, dir, "demo", "volume", "--tape", "--cleanup");
         assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
         assertThat(result.out())
-                .containsSubsequence(
-                        "survey: on A0000", "recall   1 file came from tape", "restore  3 files came from tape");
+                .containsSubsequence("report: on A0000", "--from-tape", "recall   'report' came from tape");
         assertThat(dir.resolve("volume")).doesNotExist();
     }
 
@@ -103,25 +94,23 @@ class DemoIT {
     void leavesTheMountAndRefusesToRunTwice() throws IOException, InterruptedException {
         Needs.fuse();
         try {
-            Scoutfs.Result result = Scoutfs.run(dir, "demo", "volume", "--source", "source");
+            Scoutfs.Result result = Scoutfs.run(dir, "demo", "volume");
 
             assertThat(result.exitCode()).as(result.err()).isZero();
-            assertThat(result.out()).contains("through FUSE", "is as copied", "scoutfs umount");
-            assertThat(dir.resolve("volume/mnt/a/b/text")).hasContent("text");
-
+            assertThat(result.out()).contains("through FUSE", "scoutfs umount");
             assertThat(result.out())
                     .containsSubsequence(ARCHIVED_RELEASED_RECALLED)
                     .contains("No agent runs");
             Scoutfs.Result release = Scoutfs.run(
-                    dir, "archive", "release", "-p", "volume/mnt", "--store", "volume/store", "volume/mnt/report");
+                    dir, "archive", "release", "-p", "volume/mnt", "--store", "disk", "volume/mnt/report");
             assertThat(release.exitCode()).as(release.err()).isZero();
 
-            Scoutfs.Result again = Scoutfs.run(dir, "demo", "volume", "--source", "source");
+            Scoutfs.Result again = Scoutfs.run(dir, "demo", "volume");
             assertThat(again.exitCode()).isEqualTo(1);
-            assertThat(again.err()).contains("has a volume already");
-            assertThat(dir.resolve("volume/mnt/a/b/text"))
+            assertThat(again.err()).contains("is not empty");
+            assertThat(dir.resolve("volume/mnt/report"))
                     .as("the mount of the first")
-                    .hasContent("text");
+                    .hasSize(8 << 20);
         } finally {
             Scoutfs.run(dir, "umount", "volume/mnt");
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,10 +29,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Make a volume, and show how a file is archived, released and recalled.",
             "Before that, write and read back more than the volume's data device holds.",
-            "Then copy a real tree into the volume, and compare the copy after a second mount.",
-            "The command makes the volume from two sparse files, and leaves it mounted for you to play with.",
-            "With --mounts it mounts one volume several times, creates files on one mount and reads them on the others,"
-                    + " kills the leader, and shows how long each mount was without service."
+            "The command makes the volume from two sparse files, and leaves it mounted for you to play with."
         },
         footer = {
             "",
@@ -39,7 +37,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  scoutfs demo",
-            "  scoutfs demo /var/tmp/scoutfs --source /usr/share/doc",
+            "  scoutfs demo /var/tmp/scoutfs",
             "  scoutfs demo --mounts 5 --cleanup",
             "  scoutfs demo --tape --cleanup"
         })
@@ -54,36 +52,28 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
             arity = "0..1",
             paramLabel = "DIR",
             description =
-                    "Make the volume's files, the archive store and the mount point in this directory. The default is"
-                            + " a new temporary directory.")
+                    "Make the volume's files, the archive store and the mount point in this empty directory. The"
+                            + " default is a new temporary directory.")
     private @Nullable Path directory;
-
-    @Option(
-            names = "--source",
-            paramLabel = "PATH",
-            description = "Copy this tree. The default is the Java that runs the command, some hundreds of MB.")
-    private @Nullable Path source;
 
     @Option(
             names = "--mounts",
             arity = "0..1",
             paramLabel = "N",
             fallbackValue = "3",
-            description = "Mount one volume N times, 3 to 15. The default is ${FALLBACK-VALUE}. This needs FUSE.")
+            description = "Mount the volume N times, 3 to 15, and kill the leader at the end. The default is"
+                    + " ${FALLBACK-VALUE}. This needs root and FUSE.")
     private @Nullable Integer mounts;
 
     @Option(
             names = "--tape",
             description =
-                    "Archive to a simulated tape library, recall, and restore from its cartridges. This needs root and"
-                            + " FUSE.")
+                    "At the end, archive to a simulated tape library, and restore the volume from its cartridges. This"
+                            + " needs root and FUSE.")
     private boolean tape;
 
     @Option(names = "--cleanup", description = "Unmount and remove everything at the end.")
     private boolean cleanup;
-
-    @Option(names = "--embedded", description = "Use the engine in this process even if FUSE can be used.")
-    private boolean embedded;
 
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean cancelled;
@@ -95,77 +85,47 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
             System.setProperty("scoutfs.log.level", "WARN");
         }
         PrintWriter out = spec.commandLine().getOut();
-        try (Host host = Host.system()) {
-            Demo demo = demo(out, host);
-            // closed only from here on: what was mounted before is not ours
-            demo.make();
-            try (demo) {
-                play(demo);
-                if (!cleanup) {
-                    demo.leave();
-                    return 0;
-                }
-            }
-            demo.remove();
+        String noFuse = obstacle();
+        if (tape && mounts != null) {
+            throw new FsException(Errno.EINVAL, "--tape does not go with --mounts");
+        } else if (mounts != null && (mounts < 3 || mounts > VolumeLayout.QUORUM_SLOTS)) {
+            throw new FsException(Errno.EINVAL, "--mounts " + mounts + " is not in 3.." + VolumeLayout.QUORUM_SLOTS);
+        } else if ((tape || mounts != null) && !noFuse.isEmpty()) {
+            throw new FsException(Errno.EPERM, (tape ? "--tape" : "--mounts") + " needs root and FUSE: " + noFuse);
         }
+        int count = Objects.requireNonNullElse(mounts, 1);
+        DemoFiles files = files();
+        files.make(count);
+        try (Host host = Host.system();
+                Tour tour = new Tour(out, host, files, count, noFuse)) {
+            play(tour);
+            if (!cleanup) {
+                tour.leave(tape);
+                return 0;
+            }
+        }
+        DemoFiles.removeTree(files.directory());
         out.println("Unmounted and removed.");
         return 0;
     }
 
-    private Demo demo(PrintWriter out, Host host) throws IOException, FsException {
-        String noFuse = embedded ? "--embedded was given" : FuseAccess.obstacle();
-        if (tape) {
-            if (mounts != null || source != null) {
-                throw new FsException(Errno.EINVAL, "--tape goes with neither --mounts nor --source");
-            }
-            if (!noFuse.isEmpty() || !FuseAccess.isRoot()) {
-                throw new FsException(
-                        Errno.EPERM, "--tape needs root and FUSE" + (noFuse.isEmpty() ? "" : ": " + noFuse));
-            }
-            return new TapeDemo(out, host, files());
-        }
-        if (mounts != null) {
-            if (mounts < 3 || mounts > VolumeLayout.QUORUM_SLOTS) {
-                throw new FsException(
-                        Errno.EINVAL, "--mounts " + mounts + " is not in 3.." + VolumeLayout.QUORUM_SLOTS);
-            }
-            if (!noFuse.isEmpty()) {
-                throw new FsException(Errno.EPERM, "--mounts needs FUSE: " + noFuse);
-            }
-            return new ClusterDemo(out, host.clock(), files(), mounts);
-        }
-        Path from = absolute(source == null ? Path.of(System.getProperty("java.home")) : source);
-        if (!Files.isDirectory(from)) {
-            throw new FsException(Errno.ENOTDIR, "--source " + NameText.of(from) + " is not a directory");
-        }
-        if (directory != null && absolute(directory).startsWith(from)) {
-            throw new FsException(
-                    Errno.EINVAL,
-                    "DIR " + NameText.of(absolute(directory)) + " lies within the source " + NameText.of(from));
-        }
-        if (noFuse.isEmpty() && !FuseAccess.isRoot()) {
-            // such a mount could neither be written to, since root owns a new volume, nor have an agent
-            noFuse = "not root";
-        }
-        return new TreeDemo(out, host, files(), from, noFuse);
-    }
-
-    private static Path absolute(Path path) {
-        return path.toAbsolutePath().normalize();
+    /** Returns why the engine must run in this process; empty if the tour can use FUSE. */
+    private static String obstacle() {
+        return FuseAccess.isRoot() ? FuseAccess.obstacle() : "not root";
     }
 
     private DemoFiles files() throws IOException {
         Path place = directory == null
                 ? Files.createTempDirectory("scoutfs-demo-")
-                : Files.createDirectories(absolute(directory));
+                : Files.createDirectories(directory);
         return new DemoFiles(place.toRealPath());
     }
 
-    private void play(Demo demo) throws IOException, FsException {
-        Thread onInterrupt = new Thread(() -> cleanUpOnInterrupt(demo), "scoutfs-demo-interrupt");
+    private void play(Tour tour) throws IOException, FsException {
+        Thread onInterrupt = new Thread(() -> cleanUpOnInterrupt(tour), "scoutfs-demo-interrupt");
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         try {
-            demo.play();
+            tour.play(tape);
         } catch (InterruptedException e) {
             throw new FsException(Errno.EINTR, "interrupted", e);
         } finally {
@@ -179,19 +139,19 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
     }
 
     /** A shutdown hook: waits until the work has noticed, so that nothing uses the mount any more. */
-    private void cleanUpOnInterrupt(Demo demo) {
+    private void cleanUpOnInterrupt(Tour tour) {
         cancelled = true;
         PrintWriter err = spec.commandLine().getErr();
-        String place = NameText.of(demo.files.directory());
+        String place = NameText.of(tour.files.directory());
         try {
             err.println();
             err.println("interrupted: unmounting and removing " + place);
-            demo.cancel();
+            tour.cancel();
             if (!stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
-                err.println("the demonstration does not stop; unmounting all the same");
+                err.println("the demo does not stop; unmounting all the same");
             }
-            demo.close();
-            demo.remove();
+            tour.close();
+            DemoFiles.removeTree(tour.files.directory());
         } catch (IOException | FsException e) {
             err.println("scoutfs demo: " + place + " is left behind: " + Reason.of(e));
         } catch (InterruptedException e) {

@@ -5,8 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -23,21 +21,39 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.NewVolume;
 
 /**
- * What the demonstration makes in its directory: two sparse files, and a mount point and a log for each mount.
+ * What the demo makes in its directory: two sparse files, stores, logs and mount points.
  *
  * @param directory as the mount table has it
  */
 record DemoFiles(Path directory) {
-    /** Of the only mount; several are {@code m0}, {@code m1} and so on. */
-    static final String MOUNT = "mnt";
-
     /** The usual size of both files. */
     static final long DEVICE_BYTES = MkfsParameters.MIN_DEVICE_BYTES;
 
-    static final String AGENT_LOG = "agent.log";
+    private static final long NEEDED_BYTES = 320L << 20;
 
-    private static final String OWN = "{" + AGENT_LOG + "," + FailureDomain.DEMO_MARK
-            + ",meta.img,data.img,mnt,mnt.log,m[0-9],m[0-9].log,m1[0-4],m1[0-4].log}";
+    static String mountName(int slot) {
+        return slot == 0 ? "mnt" : "mnt" + slot;
+    }
+
+    Path mountPoint() {
+        return directory.resolve(mountName(0));
+    }
+
+    Path store() {
+        return directory.resolve("store");
+    }
+
+    Path library() {
+        return directory.resolve("library");
+    }
+
+    Path warm() {
+        return directory.resolve("warm");
+    }
+
+    Path agentLog() {
+        return directory.resolve("agent.log");
+    }
 
     Path meta() {
         return directory.resolve("meta.img");
@@ -51,53 +67,45 @@ record DemoFiles(Path directory) {
         return "metadev_path=" + NameText.of(meta()) + ",quorum_slot_nr=" + slot;
     }
 
-    /** The command that mounts the volume on the only mount point. */
+    /** The command that mounts the volume on the first mount point. */
     String mountCommand() {
         return Launcher.name() + " mount -o " + mountOptions(0) + " " + NameText.of(data()) + " "
-                + NameText.of(directory.resolve(MOUNT));
+                + NameText.of(mountPoint());
     }
 
     /**
-     * Makes the two files, a volume on them, and mount points.
+     * Makes the two files, a volume on them, and a mount point for each of its slots.
      *
-     * @param neededBytes of contents that will be copied in
-     * @param dataBytes the size of the data file
-     * @param mountPoints one for each quorum member
-     * @return the members' ports on the loopback address
-     * @throws FsException EEXIST if there is a volume, ENOSPC if the contents will not fit
+     * @throws FsException EEXIST unless the directory is empty, ENOSPC if the contents will not fit
      */
-    List<Integer> make(long neededBytes, long dataBytes, List<String> mountPoints) throws IOException, FsException {
-        if (Files.exists(meta()) || Files.exists(data())) {
-            throw new FsException(
-                    Errno.EEXIST,
-                    NameText.of(directory) + " has a volume already; mount it with '" + mountCommand()
-                            + "', or remove it, or give another DIR");
+    void make(int slots) throws IOException, FsException {
+        try (Stream<Path> present = Files.list(directory)) {
+            if (present.findAny().isPresent()) {
+                throw new FsException(Errno.EEXIST, NameText.of(directory) + " is not empty; give another DIR");
+            }
         }
-        // metadata and log need some, too
-        long wantedBytes = neededBytes + neededBytes / 10 + (256L << 20);
         long usable = Files.getFileStore(directory).getUsableSpace();
-        if (usable < wantedBytes) {
+        if (usable < NEEDED_BYTES) {
             throw new FsException(
                     Errno.ENOSPC,
-                    NameText.of(directory) + " has room for " + ByteSizes.humanSpaced(usable) + ", the copy needs "
-                            + ByteSizes.humanSpaced(wantedBytes) + "; give another DIR or a smaller --source");
+                    NameText.of(directory) + " has room for " + ByteSizes.humanSpaced(usable) + ", and the demo needs "
+                            + ByteSizes.humanSpaced(NEEDED_BYTES) + "; give another DIR");
         }
-        for (String mountPoint : mountPoints) {
-            Files.createDirectories(directory.resolve(mountPoint));
+        for (int slot = 0; slot < slots; slot++) {
+            Files.createDirectory(directory.resolve(mountName(slot)));
         }
         if (FailureDomain.of(meta()).equals(FailureDomain.MEMORY)) {
             // The volume is gone after the next boot, so its store may be too.
             Files.write(directory.resolve(FailureDomain.DEMO_MARK), new byte[0]);
         }
-        List<Integer> ports = FreePorts.find(mountPoints.size());
+        // Each mount keeps free space for itself, so only a single one can use a tiny data device.
         NewVolume.create(
                 meta(),
                 data(),
-                dataBytes,
-                ports.stream()
+                slots == 1 ? ArchiveSteps.DISK_BYTES : DEVICE_BYTES,
+                FreePorts.find(slots).stream()
                         .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .toArray(InetSocketAddress[]::new));
-        return ports;
     }
 
     /** Replaces both files by empty ones. */
@@ -122,18 +130,6 @@ record DemoFiles(Path directory) {
     void growData() throws IOException {
         try (FileChannel file = FileChannel.open(data(), StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(1), DEVICE_BYTES - 1);
-        }
-    }
-
-    /** Removes what {@link #make} and the mounts have made; the directory too if nothing else is in it. */
-    void remove() throws IOException {
-        try (DirectoryStream<Path> own = Files.newDirectoryStream(directory, OWN)) {
-            for (Path file : own) {
-                Files.delete(file);
-            }
-            Files.delete(directory);
-        } catch (DirectoryNotEmptyException e) {
-            // the user's own files
         }
     }
 }

@@ -9,15 +9,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.app.bulk.BatchRunner;
-import org.scoutfs.app.bulk.VolumeDirectory;
 import org.scoutfs.app.mount.DaemonLauncher;
 import org.scoutfs.app.mount.Unmount;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.common.mounts.LocalMounts;
-import org.scoutfs.common.mounts.VolumeUsage;
 import org.scoutfs.common.system.ProcessEnd;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -59,11 +56,6 @@ final class DemoMount implements Stage {
             throw new FsException(
                     Errno.EIO, "the daemon of " + NameText.of(directory()) + " is gone; see " + NameText.of(log));
         }
-    }
-
-    @Override
-    public BatchRunner root() throws FsException {
-        return new VolumeDirectory(NameText.of(directory()));
     }
 
     @Override
@@ -109,11 +101,6 @@ final class DemoMount implements Stage {
         }
     }
 
-    @Override
-    public VolumeUsage usage() throws FsException {
-        return VolumeUsage.of(directory());
-    }
-
     /** kill -9; returns when the process is gone. Its mount stays in the tree, dead. */
     void kill() throws IOException {
         ProcessHandle victim = daemon;
@@ -132,7 +119,7 @@ final class DemoMount implements Stage {
         }
     }
 
-    boolean isAlive() {
+    private boolean isAlive() {
         ProcessHandle running = daemon;
         return running != null && ProcessEnd.isRunning(running);
     }
@@ -150,8 +137,8 @@ final class DemoMount implements Stage {
         daemon = null;
     }
 
-    @Override
-    public void close() throws IOException, FsException {
+    /** Unmounts if it is mounted, by force if need be. */
+    void close() throws IOException, FsException {
         try {
             if (isAlive()) {
                 unmount();

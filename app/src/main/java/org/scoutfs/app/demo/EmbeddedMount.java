@@ -5,10 +5,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.app.bulk.BatchRunner;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.mounts.VolumeUsage;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.FileDevice;
 import org.scoutfs.device.Sharing;
@@ -20,7 +18,6 @@ import org.scoutfs.mount.MountOptions;
 import org.scoutfs.vfs.LocalVfs;
 import org.scoutfs.vfs.PathFiles;
 import org.scoutfs.vfs.SimpleCredentials;
-import org.scoutfs.vfs.Vfs;
 
 /** The engine in this process: neither root nor FUSE. */
 final class EmbeddedMount implements Stage {
@@ -40,12 +37,6 @@ final class EmbeddedMount implements Stage {
 
     private synchronized LocalVfs vfs() {
         return Objects.requireNonNull(mount).vfs();
-    }
-
-    @Override
-    public BatchRunner root() {
-        LocalVfs vfs = vfs();
-        return (order, in, out) -> order.run(vfs, SimpleCredentials.root(), Vfs.ROOT_INO, in, out);
     }
 
     @Override
@@ -81,11 +72,6 @@ final class EmbeddedMount implements Stage {
     @Override
     public void sync() throws FsException {
         vfs().syncfs();
-    }
-
-    @Override
-    public VolumeUsage usage() throws FsException {
-        return VolumeUsage.of(vfs().details());
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.scoutfs.error.Reason;
@@ -81,21 +80,5 @@ final class ServiceProbe {
     void stop() throws InterruptedException {
         ending = true;
         thread.join();
-    }
-
-    /** The promised files that a mount does not show as they were written. */
-    List<String> missingOn(DemoMount reader) {
-        return synced.stream()
-                .filter(name -> !name.equals(read(reader, name)))
-                .map(name -> name + " on " + reader.name() + ": " + read(reader, name))
-                .toList();
-    }
-
-    private static String read(DemoMount mount, String name) {
-        try {
-            return Files.readString(mount.directory().resolve(name));
-        } catch (IOException e) {
-            return Reason.of(e);
-        }
     }
 }

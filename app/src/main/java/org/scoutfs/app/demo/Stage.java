@@ -1,18 +1,13 @@
 package org.scoutfs.app.demo;
 
 import java.io.IOException;
-import org.scoutfs.app.bulk.BatchRunner;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.mounts.VolumeUsage;
 import org.scoutfs.error.FsException;
 
-/** Where the demonstration mounts its volume. One thread uses it; any thread may close it. */
-interface Stage extends AutoCloseable {
+/** Where the demo mounts its volume. One thread uses it; any thread may unmount it. */
+interface Stage {
     /** Mounts the volume; returns when it answers. */
     void mount() throws IOException, FsException;
-
-    /** Runs batches on the root of the mounted volume. */
-    BatchRunner root() throws FsException;
 
     /** The mounted volume as the archive agent sees it. The caller closes it. */
     Volume volume() throws FsException;
@@ -32,15 +27,6 @@ interface Stage extends AutoCloseable {
     /** Returns when everything so far is durable. */
     void sync() throws IOException, FsException;
 
-    /** How full the mounted volume is. */
-    VolumeUsage usage() throws FsException;
-
     /** Unmounts; returns when the mount has left the cluster. */
     void unmount() throws IOException, FsException;
-
-    /** Unmounts if it is mounted, by force if need be. */
-    @Override
-    default void close() throws IOException, FsException {
-        unmount();
-    }
 }

@@ -1,9 +1,9 @@
 /**
- * {@code scoutfs demo}: a volume from nothing, more contents than its disk holds, a file archived, released and
- * recalled, a real tree copied into it, verified after a second mount, and what it took.
+ * {@code scoutfs demo}: a volume from nothing, more contents than its disk holds, and a file that is archived, released
+ * and recalled. On request the tour goes on with a failover, or with tape.
  *
- * <p>{@link org.scoutfs.app.demo.TreeDemo} tells that story, on a {@link org.scoutfs.app.demo.Stage}: a FUSE mount
- * served by a daemon, or the engine in this process. {@link org.scoutfs.app.demo.ClusterDemo} shows a failover.
+ * <p>{@link org.scoutfs.app.demo.Tour} has the order of the steps. They play on a {@link org.scoutfs.app.demo.Stage}: a
+ * FUSE mount that a daemon serves, or the engine in this process.
  */
 @NullMarked
 package org.scoutfs.app.demo;

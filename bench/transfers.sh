@@ -20,8 +20,8 @@ BENCH_CLASSPATH=unused
 . "$root/bench/programs.sh"
 use_current restic rclone minio
 enter_private 7200 "$@"
-# Without SHA instructions, the figures depend on the library: see docs/tuning.md.
-echo "hashing: $({ grep -o -w -e avx512f -e sha_ni /proc/cpuinfo; ldconfig -p | grep -o -e libcrypto.so.3 -e libIPSec_MB.so.1; } | sort -u | xargs)"
+# The figures depend on whether the processor has SHA instructions.
+echo "SHA instructions: $(grep -q -w -e sha_ni -e sha2 /proc/cpuinfo && echo yes || echo no)"
 
 chmod 755 "$work"
 cd "$work"

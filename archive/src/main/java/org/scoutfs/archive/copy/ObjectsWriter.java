@@ -262,22 +262,18 @@ final class ObjectsWriter implements StoreWriter {
         if (small.isEmpty()) {
             return Map.of();
         }
-        List<SmallFile> read = volume.readSmall(List.copyOf(small.keySet()), store.recordName()).stream()
-                .filter(file -> isPackable(Objects.requireNonNull(small.get(file.ino())), file))
-                .toList();
-        List<PackWriter.Encoded> objects = PackWriter.encodeAll(
-                read.stream()
-                        .map(file -> Copier.version(file.ino(), VolumeFile.State.of(file)))
-                        .toList(),
-                read.stream()
-                        .map(file -> MemorySegment.ofArray(file.contents()))
-                        .toList());
         Map<Long, Packer.Small> encoded = new HashMap<>();
-        for (int i = 0; i < read.size(); i++) {
-            SmallFile file = read.get(i);
-            encoded.put(file.ino(), new Packer.Small(file.ino(), VolumeFile.State.of(file), objects.get(i)));
+        for (SmallFile file : volume.readSmall(List.copyOf(small.keySet()), store.recordName())) {
+            if (isPackable(Objects.requireNonNull(small.get(file.ino())), file)) {
+                encoded.put(file.ino(), encode(file.ino(), VolumeFile.State.of(file), file.contents()));
+            }
         }
         return encoded;
+    }
+
+    private static Packer.Small encode(long ino, VolumeFile.State state, byte[] contents) {
+        return new Packer.Small(
+                ino, state, PackWriter.encode(Copier.version(ino, state), MemorySegment.ofArray(contents)));
     }
 
     private static boolean isPackable(Item item, SmallFile read) {
@@ -320,10 +316,7 @@ final class ObjectsWriter implements StoreWriter {
     private static Packer.@Nullable Small pack(Item item, SmallObjects.Contents read) {
         VolumeFile.State state = item.state();
         return read.location().name().version() == state.version() && read.bytes().length == state.size()
-                ? new Packer.Small(
-                        item.ino(),
-                        state,
-                        PackWriter.encode(Copier.version(item.ino(), state), MemorySegment.ofArray(read.bytes())))
+                ? encode(item.ino(), state, read.bytes())
                 : null;
     }
 

@@ -3,7 +3,6 @@ package org.scoutfs.archive.pool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -38,11 +37,6 @@ record FolderStorage(ObjectStorage all, String folder) implements ObjectStorage 
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
-        all.read(folder + name, position, to);
-    }
-
-    @Override
-    public void read(String name, long position, List<ByteBuffer> to) throws IOException {
         all.read(folder + name, position, to);
     }
 

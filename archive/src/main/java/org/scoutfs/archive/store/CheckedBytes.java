@@ -2,7 +2,6 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /** Wraps the bytes of an object, and passes each read failure through {@link ArchiveStore#classify}. */
 record CheckedBytes(ObjectBytes bytes, ArchiveStore store) implements ObjectBytes {
@@ -22,15 +21,6 @@ record CheckedBytes(ObjectBytes bytes, ArchiveStore store) implements ObjectByte
 
     @Override
     public boolean read(ByteBuffer to, long position) throws IOException {
-        try {
-            return bytes.read(to, position);
-        } catch (IOException e) {
-            throw store.classify(where(), e);
-        }
-    }
-
-    @Override
-    public boolean read(List<ByteBuffer> to, long position) throws IOException {
         try {
             return bytes.read(to, position);
         } catch (IOException e) {

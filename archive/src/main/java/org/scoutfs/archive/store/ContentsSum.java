@@ -16,7 +16,7 @@ public final class ContentsSum {
 
     private static final byte[] ZEROS = new byte[64 << 10];
 
-    private final MessageDigest digest = SystemSha256.create();
+    private final MessageDigest digest = Digests.sha256();
     private long bytes;
 
     /**

@@ -24,17 +24,8 @@ public final class Digests {
         }
     }
 
-    /** Whether Java has its own provider of SHA-256. If a site has chosen another one, no library replaces that. */
-    static boolean hasDefaultProvider() {
-        return sha256().getProvider().getName().equals("SUN");
-    }
-
     static byte[] of(MemorySegment part) {
-        return of(part, SystemSha256.create());
-    }
-
-    /** Hashes with an empty digest that the caller uses again, because creating one costs as much as a short input. */
-    static byte[] of(MemorySegment part, MessageDigest digest) {
+        MessageDigest digest = sha256();
         digest.update(part.asByteBuffer());
         return digest.digest();
     }

@@ -3,11 +3,9 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.format.Timespec;
 
@@ -63,25 +61,13 @@ public final class PackWriter implements AutoCloseable {
      * store.
      */
     public static Encoded encode(FileVersion file, MemorySegment contents) {
-        return encode(file, contents, Digests.of(contents), Digests.sha256());
-    }
-
-    /** Builds the objects of many small files, which may be faster than one by one. Both lists have the same order. */
-    public static List<Encoded> encodeAll(List<FileVersion> files, List<MemorySegment> contents) {
-        List<byte[]> digests = SmallDigests.OF_PROCESS.of(contents);
-        MessageDigest ofTables = Digests.sha256();
-        return IntStream.range(0, files.size())
-                .mapToObj(i -> encode(files.get(i), contents.get(i), digests.get(i), ofTables))
-                .toList();
-    }
-
-    private static Encoded encode(FileVersion file, MemorySegment contents, byte[] digest, MessageDigest ofTable) {
         int size = (int) contents.byteSize();
-        byte[] table = table(file.ino(), file.version(), size, digest);
+        byte[] table = table(file.ino(), file.version(), size, Digests.of(contents));
         byte[] bytes = new byte[size + table.length];
         MemorySegment.copy(contents, 0, MemorySegment.ofArray(bytes), 0, size);
         System.arraycopy(table, 0, bytes, size, table.length);
-        return new Encoded(new ObjectName(file.ino(), file.version(), Digests.hex(ofTable.digest(table))), bytes);
+        String digest = Digests.hex(Digests.sha256().digest(table));
+        return new Encoded(new ObjectName(file.ino(), file.version(), digest), bytes);
     }
 
     /** Returns what follows the contents in the object of a small file: their digest and the footer. */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.NoSuchFileException;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -198,16 +197,10 @@ public record SmallObjects(List<CopyLocation> locations) {
             throws IOException {
         long start = part(locations.getFirst()).offset();
         MemorySegment all = memory.read(storage, locations.getFirst().object(), start, (int) bytes());
-        List<MemorySegment> stored = locations.stream()
-                .map(location -> all.asSlice(
-                        part(location).offset() - start, part(location).bytes()))
-                .toList();
-        List<byte[]> digests = SmallDigests.OF_PROCESS.of(
-                stored.stream().map(SmallObjects::contentsOf).toList());
-        MessageDigest ofTables = SystemSha256.create();
-        for (int i = 0; i < locations.size(); i++) {
-            if (isSound(locations.get(i).name(), stored.get(i), digests.get(i), ofTables)) {
-                sound.accept(locations.get(i), stored.get(i));
+        for (CopyLocation location : locations) {
+            MemorySegment stored = all.asSlice(part(location).offset() - start, part(location).bytes());
+            if (isSound(location.name(), stored)) {
+                sound.accept(location, stored);
             }
         }
     }
@@ -216,12 +209,13 @@ public record SmallObjects(List<CopyLocation> locations) {
         return stored.asSlice(0, stored.byteSize() - TABLE_BYTES);
     }
 
-    /** Whether these stored bytes, whose contents have this digest, are the object with this name. */
-    private static boolean isSound(ObjectName name, MemorySegment stored, byte[] digest, MessageDigest ofTables) {
+    /** Whether these stored bytes are the object with this name. */
+    private static boolean isSound(ObjectName name, MemorySegment stored) {
         long size = stored.byteSize() - TABLE_BYTES;
+        byte[] digest = Digests.of(contentsOf(stored));
         MemorySegment table = MemorySegment.ofArray(PackWriter.table(name.ino(), name.version(), size, digest));
         return table.mismatch(stored.asSlice(size)) < 0
-                && Digests.hex(Digests.of(table, ofTables)).equals(name.digest());
+                && Digests.hex(Digests.of(table)).equals(name.digest());
     }
 
     /** Reads a small object by itself, as a recall would, and returns it ready for a new pack. */

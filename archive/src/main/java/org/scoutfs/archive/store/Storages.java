@@ -3,7 +3,6 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -11,7 +10,6 @@ import org.scoutfs.archive.storage.StorageKind;
 import org.scoutfs.archive.storage.StorageKinds;
 import org.scoutfs.archive.storage.StorageOptions;
 import org.scoutfs.archive.storage.s3.S3Options;
-import org.scoutfs.archive.transfer.BusyProcessors;
 import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.host.Host;
@@ -86,16 +84,11 @@ public final class Storages {
                     storage,
                     name -> open(name, options, host),
                     host.random().nextLong(),
-                    StoreLinks.of(host, MemoryBudget.OF_PROCESS, savesRequests(storage)));
+                    StoreLinks.of(host, MemoryBudget.OF_PROCESS));
         } catch (IOException e) {
             storage.close();
             throw e;
         }
-    }
-
-    /** A directory gains nothing by long requests, and {@link GatheredChecks} needs many short ones. */
-    private static BooleanSupplier savesRequests(ObjectStorage storage) {
-        return () -> storage.isRemote() && Sha256Lanes.OF_HOST == null && BusyProcessors.OF_PROCESS.getAsBoolean();
     }
 
     /** Opens a store with {@link ArchiveStore#openControl}, using the S3 settings of the environment. */

@@ -5,6 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /** An open object whose table of checksums has been verified. Not thread-safe. */
@@ -16,17 +17,37 @@ public final class StoredObject implements PartSource, AutoCloseable {
     /** The last bytes of the object: its checksum table and its footer. */
     private final byte[] end;
 
-    private final StoreLink link;
-    private final PartsAhead ahead;
+    private final Ahead<MemorySegment> ahead;
+    private long expectedEnd;
     private boolean verifies = true;
 
     private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end, StoreLink link) {
-        this.link = link;
         this.bytes = bytes;
         this.footer = footer;
         this.table = parts(footer, end);
         this.end = end;
-        this.ahead = new PartsAhead(this, bytes, table, footer, link);
+        this.ahead = new Ahead<>(link, new Parts());
+    }
+
+    /** The stored parts that are {@linkplain #expect expected}. */
+    private final class Parts implements Ahead.Steps<MemorySegment> {
+        @Override
+        public long next(long from) {
+            long part = from < expectedEnd ? table.next(from) : expectedEnd;
+            return part < expectedEnd ? part : -1;
+        }
+
+        @Override
+        public long bytes(long part) {
+            return ArchiveStore.PART_BYTES;
+        }
+
+        @Override
+        public MemorySegment run(long part, StoreLink.Slot slot) throws IOException {
+            MemorySegment read = readStored(part, MemorySegment.ofArray(new byte[(int) footer.partBytes(part)]));
+            slot.moved(table.storedBytes(part, read.byteSize()));
+            return read;
+        }
     }
 
     /**
@@ -194,7 +215,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     @Override
     public void expect(long endPart) {
-        ahead.expect(endPart);
+        expectedEnd = Math.min(endPart, footer.parts());
     }
 
     /** Whether a part is being fetched ahead, or has already been fetched. */
@@ -227,9 +248,9 @@ public final class StoredObject implements PartSource, AutoCloseable {
     }
 
     /** Reads and verifies a part that is not a hole. Thread-safe. */
-    MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
+    private MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
         MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
-        while (!fetch(part, read) || !isSound(part, read)) {
+        while (!fetch(part, read) || verifies && !table.matches(part, Digests.of(read))) {
             if (!bytes.useReplacement()) {
                 long from = part * ArchiveStore.PART_BYTES;
                 throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "
@@ -237,12 +258,6 @@ public final class StoredObject implements PartSource, AutoCloseable {
             }
         }
         return read;
-    }
-
-    /** Thread-safe. */
-    boolean isSound(long part, MemorySegment contents) {
-        return !verifies
-                || GatheredChecks.OF_PROCESS.check(contents, link.running(), digest -> table.matches(part, digest));
     }
 
     /**

@@ -2,7 +2,6 @@ package org.scoutfs.archive.transfer;
 
 import java.io.IOException;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class Ahead<T> implements AutoCloseable {
     private final StoreLink link;
     private final Steps<T> steps;
-    private final NavigableMap<Long, Started<T>> started = new TreeMap<>();
+    private final Map<Long, Transfer<T>> started = new TreeMap<>();
     /**
-     * The transfer whose result was returned last. It stays open, because that result may be in the memory of its slot.
+     * The transfer whose result was returned last. It stays open, because its slot accounts for that memory.
      */
     private @Nullable Transfer<T> taken;
-
-    /** A transfer for the steps from {@code first} to just before {@code end}. */
-    private record Started<T>(Transfer<T> transfer, long first, long end) {}
 
     /** Defines which steps exist, and how to run them. */
     public interface Steps<T> {
@@ -31,11 +27,6 @@ public final class Ahead<T> implements AutoCloseable {
 
         /** Returns the memory that a step needs. */
         long bytes(long step);
-
-        /** Returns the first later step that is not done along with a step that has this much memory. */
-        default long end(long step, long bytes) {
-            return step + 1;
-        }
 
         /** Runs a step. It is called on other threads, for several steps at once. */
         T run(long step, StoreLink.Slot slot) throws IOException;
@@ -48,12 +39,7 @@ public final class Ahead<T> implements AutoCloseable {
 
     /** Whether a step was started and its result has not been taken yet. */
     public boolean has(long step) {
-        return covering(step) != null;
-    }
-
-    private @Nullable Started<T> covering(long step) {
-        Map.Entry<Long, Started<T>> last = started.floorEntry(step);
-        return last != null && step < last.getValue().end ? last.getValue() : null;
+        return started.containsKey(step);
     }
 
     /**
@@ -64,13 +50,10 @@ public final class Ahead<T> implements AutoCloseable {
      */
     public @Nullable T take(long step) throws IOException {
         closeTaken();
-        Started<T> own = covering(step);
-        if (own != null) {
-            started.remove(own.first);
-        }
-        taken = own == null ? null : own.transfer;
-        startFrom(own == null ? step + 1 : own.end);
-        return own == null ? null : own.transfer.await();
+        Transfer<T> own = started.remove(step);
+        taken = own;
+        startFrom(step + 1);
+        return own == null ? null : own.await();
     }
 
     /**
@@ -78,19 +61,15 @@ public final class Ahead<T> implements AutoCloseable {
      * flight, so that results do not pile up for a slow caller.
      */
     private void startFrom(long step) {
-        for (long next = steps.next(step); next >= 0 && started.size() <= link.depth(); ) {
+        for (long next = steps.next(step); next >= 0 && started.size() <= link.depth(); next = steps.next(next + 1)) {
             long number = next;
-            Started<T> one = covering(number);
-            if (one == null) {
-                long bytes = steps.bytes(number);
-                StoreLink.Slot slot = link.tryTake(bytes);
+            if (!has(number)) {
+                StoreLink.Slot slot = link.tryTake(steps.bytes(number));
                 if (slot == null) {
                     return;
                 }
-                one = new Started<>(link.start(slot, own -> steps.run(number, own)), number, steps.end(number, bytes));
-                started.put(number, one);
+                started.put(number, link.start(slot, own -> steps.run(number, own)));
             }
-            next = steps.next(one.end);
         }
     }
 
@@ -104,7 +83,7 @@ public final class Ahead<T> implements AutoCloseable {
     @Override
     public void close() {
         closeTaken();
-        started.values().forEach(one -> one.transfer.close());
+        started.values().forEach(Transfer::close);
         started.clear();
     }
 }

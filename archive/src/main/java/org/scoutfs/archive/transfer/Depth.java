@@ -29,9 +29,6 @@ final class Depth {
 
     private static final long SHRINK_ABOVE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** At this rate, a request of 16 MiB stays below {@link #SHRINK_ABOVE_NANOS}. */
-    private static final long QUICK_BYTES_PER_SECOND = 4 << 20;
-
     /** Smaller transfers count as having this size, because their time is that of one request, whatever their size. */
     private static final long SMALL_BYTES = 64 << 10;
 
@@ -43,15 +40,9 @@ final class Depth {
 
     private final double[] best = new double[Long.SIZE];
     private int depth = FIRST;
-    private boolean quick;
 
     int get() {
         return depth;
-    }
-
-    /** Whether the last transfer was so fast that longer ones would not hold up a program. */
-    boolean isQuick() {
-        return quick;
     }
 
     /**
@@ -64,7 +55,6 @@ final class Depth {
         long counted = Math.max(SMALL_BYTES, bytes);
         int size = Long.numberOfLeadingZeros(counted);
         double cost = (double) Math.max(1, nanos) / counted;
-        quick = cost * QUICK_BYTES_PER_SECOND < TimeUnit.SECONDS.toNanos(1);
         // With the fewest transfers in flight they cause no queueing, so this time is that of the link itself and
         // replaces the earlier measurements.
         boolean anew = best[size] == 0 || startDepth == MIN;

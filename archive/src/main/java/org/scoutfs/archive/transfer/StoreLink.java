@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.Host;
 
@@ -30,7 +29,6 @@ public final class StoreLink {
 
     private final @Nullable RateLimit rate;
     private final MemoryBudget budget;
-    private final BooleanSupplier savesRequests;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition freed = lock.newCondition();
     private final Depth depth = new Depth();
@@ -49,19 +47,12 @@ public final class StoreLink {
     }
 
     public StoreLink(Host host, MemoryBudget budget) {
-        this(host, budget, () -> false);
-    }
-
-    /** @param savesRequests whether it is worth saving requests now, for which fewer transfers fit into the memory */
-    public StoreLink(Host host, MemoryBudget budget, BooleanSupplier savesRequests) {
-        this.savesRequests = savesRequests;
         this.host = host;
         this.rate = new RateLimit(host.clock());
         this.budget = budget;
     }
 
     private StoreLink() {
-        this.savesRequests = () -> false;
         this.host = null;
         this.rate = null;
         this.budget = new MemoryBudget(0);
@@ -173,29 +164,6 @@ public final class StoreLink {
         lock.lock();
         try {
             return depth.get();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Whether one transfer should have several parts of a file now. */
-    public boolean prefersLongRequests() {
-        if (isLimited() || !savesRequests.getAsBoolean()) {
-            return false;
-        }
-        lock.lock();
-        try {
-            return depth.isQuick();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Returns how many transfers are in flight now. */
-    public int running() {
-        lock.lock();
-        try {
-            return running;
         } finally {
             lock.unlock();
         }

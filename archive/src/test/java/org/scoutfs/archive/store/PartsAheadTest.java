@@ -9,11 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +24,7 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLinks;
 
-/** Reads an object over a link that prefers long requests. Its clock stands still, so each transfer is quick. */
+/** Reads an object whose parts are fetched ahead. */
 @Tag("slow")
 class PartsAheadTest {
     private static final int PARTS = 14;
@@ -43,18 +40,13 @@ class PartsAheadTest {
     void make(@TempDir Path dir) throws IOException {
         f = new AgentFixture(dir, true);
         storage = new TestStorage(f.root);
-        store = storage.open(StoreLinks.of(f.host, budget, () -> true));
+        store = storage.open(StoreLinks.of(f.host, budget));
     }
 
-    /** Also reads the copy once, because a link makes no long request before it has seen a quick one. */
     private CopyLocation archive() throws Exception {
         long ino = f.volume.create(contents);
         assertThat(f.archiver().pass(true)).isZero();
-        CopyLocation copy = f.record(ino).location();
-        try (StoredObject object = store.open(copy)) {
-            object.readAll();
-        }
-        return copy;
+        return f.record(ino).location();
     }
 
     private StoredObject open(CopyLocation copy) throws IOException {
@@ -83,41 +75,16 @@ class PartsAheadTest {
     }
 
     @Test
-    void fourPartsShareARequestAndComeOnce() throws Exception {
+    void eachPartComesOnce() throws Exception {
         try (StoredObject object = open(archive())) {
             assertThat(read(object, LongStream.range(0, PARTS))).isEmpty();
-            assertThat(storage.reads)
-                    .as("the first part, three times four, and the short last one")
-                    .hasSize(5);
+            assertThat(storage.reads).hasSize(PARTS);
             assertThat(storage.readBytes).hasValue(contents.length);
         }
     }
 
     @Test
-    void aLongRequestLeavesBuffersThatShortOnesCanUse() throws Exception {
-        Set<Object> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
-        try (StoredObject object = open(archive())) {
-            for (long part = 0; part < PARTS; part++) {
-                arrays.add(object.borrowPart(part, buffer).heapBase().orElseThrow());
-            }
-        }
-
-        assertThat(arrays).extracting(array -> ((byte[]) array).length).containsOnly(PART);
-        assertThat(arrays.contains(budget.borrow(PART))).isTrue();
-    }
-
-    @Test
-    void aLinkWithALimitKeepsItsRequestsShort() throws Exception {
-        CopyLocation _ = archive();
-        assertThat(store.links().down().prefersLongRequests()).isTrue();
-
-        store.links().down().limit(1 << 30);
-
-        assertThat(store.links().down().prefersLongRequests()).isFalse();
-    }
-
-    @Test
-    void onlyTheDamagedPartOfARequestFails() throws Exception {
+    void onlyTheDamagedPartFails() throws Exception {
         CopyLocation copy = archive();
         try (StoredObject object = open(copy);
                 RandomAccessFile file =
@@ -126,7 +93,7 @@ class PartsAheadTest {
             file.write(~contents[6 * PART + 9]);
 
             assertThat(read(object, LongStream.range(0, PARTS))).containsExactly(6L);
-            assertThat(storage.readBytes).as("only that part comes twice").hasValue(contents.length + PART);
+            assertThat(storage.readBytes).hasValue(contents.length);
         }
     }
 

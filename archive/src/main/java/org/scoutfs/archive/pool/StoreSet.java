@@ -24,7 +24,6 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.BorrowedContents;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FailureDomain;
@@ -526,17 +525,12 @@ public final class StoreSet implements AutoCloseable {
      * @return the contents that were read and verified, by inode number
      */
     public Map<Long, SmallObjects.Contents> readSmall(Map<Long, List<Copy>> files) {
-        Map<Long, SmallObjects.Contents> read = new HashMap<>();
-        readSmall(
-                files,
-                group -> group.copies()
-                        .forEach(one -> read.put(one.location().name().ino(), one)));
-        return read;
+        return readSmall(files, () -> {});
     }
 
-    /** Reads small files like {@link #readSmall(Map)}, and lends each group of them to a visitor on this thread. */
-    public <E extends Exception> void readSmall(Map<Long, List<Copy>> files, BorrowedContents.Visitor<E> visitor)
-            throws E {
+    /** Reads small files like {@link #readSmall(Map)}, and runs {@code onAnswer} each time a store has answered. */
+    public Map<Long, SmallObjects.Contents> readSmall(Map<Long, List<Copy>> files, Runnable onAnswer) {
+        Map<Long, SmallObjects.Contents> read = new HashMap<>();
         Map<Long, List<Copy>> left = new LinkedHashMap<>(files);
         for (ArchiveStore store : bestFirst(stores)) {
             List<CopyLocation> locations = left.values().stream()
@@ -550,10 +544,9 @@ public final class StoreSet implements AutoCloseable {
                         .toList();
                 boolean hasOthers = inos.stream().allMatch(ino -> hasOtherCopy(files.get(ino), store));
                 long start = host.clock().nanoTime();
-                BorrowedContents read;
                 try {
-                    read = call(
-                            store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, true, () -> group.borrow(store));
+                    call(store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, true, () -> group.readWarm(store))
+                            .forEach(one -> read.put(one.location().name().ino(), one));
                 } catch (ColdObjectException e) {
                     continue;
                 } catch (IOException e) {
@@ -561,11 +554,10 @@ public final class StoreSet implements AutoCloseable {
                 }
                 health(store).recordRead(host.clock().nanoTime() - start);
                 inos.forEach(left::remove);
-                try (read) {
-                    visitor.visit(read);
-                }
+                onAnswer.run();
             }
         }
+        return read;
     }
 
     private boolean hasOtherCopy(@Nullable List<Copy> copies, ArchiveStore than) {

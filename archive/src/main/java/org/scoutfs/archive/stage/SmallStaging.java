@@ -3,7 +3,6 @@ package org.scoutfs.archive.stage;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,20 +92,11 @@ public final class SmallStaging {
         Map<Long, List<Copy>> copies = new LinkedHashMap<>();
         batch.forEach(file -> copies.put(file.ino(), file.copies()));
         long seconds = staging.clock.wallTime().seconds();
-        Set<Long> done = new HashSet<>();
-        Set<Long> fetched = new HashSet<>();
         AtomicBoolean answered = new AtomicBoolean();
-        staging.stores().readSmall(copies, read -> {
-            answered.set(true);
-            done.addAll(stage(batch, read.byLocation(), copy -> {
-                fetched.add(copy.location().name().ino());
-                copy.store().staged().add(copy.location(), 0, seconds);
-            }));
-        });
-        List<OfflineFile> left =
-                batch.stream().filter(file -> !done.contains(file.ino())).toList();
+        Map<Long, SmallObjects.Contents> read = staging.stores().readSmall(copies, () -> answered.set(true));
+        List<OfflineFile> left = stage(batch, read, copy -> copy.store().staged().add(copy.location(), 0, seconds));
         for (OfflineFile file : left) {
-            if (answered.get() && file.copies().size() > 1 && !fetched.contains(file.ino())) {
+            if (answered.get() && file.copies().size() > 1 && !read.containsKey(file.ino())) {
                 noteDamage(file);
             }
         }
@@ -149,26 +139,23 @@ public final class SmallStaging {
      * offline.
      */
     public List<OfflineFile> stage(List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read) throws FsException {
-        Map<CopyLocation, MemorySegment> contents = new HashMap<>();
-        read.values().forEach(one -> contents.put(one.location(), MemorySegment.ofArray(one.bytes())));
-        Set<Long> done = stage(batch, contents, _ -> {});
-        return batch.stream().filter(file -> !done.contains(file.ino())).toList();
+        return stage(batch, read, _ -> {});
     }
 
-    /** Stages those files of a batch of which a copy was read, and returns the ones that are online now. */
-    private Set<Long> stage(List<OfflineFile> batch, Map<CopyLocation, MemorySegment> read, Consumer<Copy> onRead)
-            throws FsException {
+    private List<OfflineFile> stage(
+            List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read, Consumer<Copy> onRead) throws FsException {
         Set<Long> done = new HashSet<>();
         List<Copy> sources = new ArrayList<>();
         List<StagedFile> call = new ArrayList<>();
         long callBytes = 0;
         for (OfflineFile file : batch) {
-            Copy source = sourceOf(file, read.keySet());
-            if (source == null) {
+            SmallObjects.Contents one = read.get(file.ino());
+            Copy source = one == null ? null : sourceOf(file, one.location());
+            if (one == null || source == null) {
                 continue;
             }
             onRead.accept(source);
-            MemorySegment contents = Objects.requireNonNull(read.get(source.location()));
+            MemorySegment contents = MemorySegment.ofArray(one.bytes());
             // A file of only zeros is left to its job, which makes it a hole.
             if (!StoredObject.isZero(contents)) {
                 sources.add(source);
@@ -184,12 +171,12 @@ public final class SmallStaging {
         done.addAll(write(call));
         sources.removeIf(source -> !done.contains(source.location().name().ino()));
         staging.markRecalled(sources);
-        return done;
+        return batch.stream().filter(file -> !done.contains(file.ino())).toList();
     }
 
-    private static @Nullable Copy sourceOf(OfflineFile file, Set<CopyLocation> read) {
+    private static @Nullable Copy sourceOf(OfflineFile file, CopyLocation read) {
         for (Copy copy : file.copies()) {
-            if (read.contains(copy.location())) {
+            if (read.equals(copy.location())) {
                 return copy;
             }
         }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -105,46 +106,39 @@ public record SmallObjects(List<CopyLocation> locations) {
      * @throws ColdObjectException if the pack is cold; no restore is ordered
      */
     public List<Contents> readWarm(ArchiveStore store) throws IOException {
-        try (BorrowedContents read = borrow(store)) {
-            return read.copies();
-        }
-    }
-
-    /** Reads the objects like {@link #readWarm}, but leaves them in the buffers into which they were read. */
-    public BorrowedContents borrow(ArchiveStore store) throws IOException {
         try {
             return readMoved(store);
         } catch (ColdObjectException e) {
             throw e;
         } catch (ObjectException e) {
-            return new BorrowedContents();
+            return List.of();
         } catch (IOException e) {
             store.checkPresent();
-            return new BorrowedContents();
+            return List.of();
         }
     }
 
-    private BorrowedContents readMoved(ArchiveStore store) throws IOException {
-        BorrowedContents sound = new BorrowedContents();
+    private List<Contents> readMoved(ArchiveStore store) throws IOException {
+        Map<CopyLocation, Contents> sound = new LinkedHashMap<>();
         List<MovedObjects.Located> _ = store.moved().follow(locations, together -> {
             Map<CopyLocation, CopyLocation> named = new HashMap<>();
             together.forEach(one -> named.put(one.now(), one.named()));
             try {
                 for (SmallObjects group : group(named.keySet())) {
-                    group.readSound(
-                            store.storage(),
-                            sound,
-                            (now, stored) -> sound.add(Objects.requireNonNull(named.get(now)), contentsOf(stored)));
+                    group.readSound(store.storage(), (now, stored) -> {
+                        CopyLocation location = Objects.requireNonNull(named.get(now));
+                        sound.put(location, new Contents(location, contentsOf(stored).toArray(ValueLayout.JAVA_BYTE)));
+                    });
                 }
             } catch (NoSuchFileException e) {
                 return false;
             }
             return true;
         });
-        if (sound.byLocation().size() < locations.size()) {
+        if (sound.size() < locations.size()) {
             store.moved().dropCache();
         }
-        return sound;
+        return List.copyOf(sound.values());
     }
 
     /**
@@ -181,22 +175,16 @@ public record SmallObjects(List<CopyLocation> locations) {
             throws IOException {
         Map<CopyLocation, byte[]> sound = new HashMap<>();
         for (SmallObjects group : group(locations)) {
-            try (BorrowedContents memory = new BorrowedContents()) {
-                group.readSound(
-                        storage,
-                        memory,
-                        (location, stored) -> sound.put(location, stored.toArray(ValueLayout.JAVA_BYTE)));
-            }
+            group.readSound(storage, (location, stored) -> sound.put(location, stored.toArray(ValueLayout.JAVA_BYTE)));
         }
         return sound;
     }
 
     /** Reads this group with one request, and passes on the stored bytes of the objects that match their names. */
-    private void readSound(
-            ObjectStorage storage, BorrowedContents memory, BiConsumer<CopyLocation, MemorySegment> sound)
-            throws IOException {
+    private void readSound(ObjectStorage storage, BiConsumer<CopyLocation, MemorySegment> sound) throws IOException {
         long start = part(locations.getFirst()).offset();
-        MemorySegment all = memory.read(storage, locations.getFirst().object(), start, (int) bytes());
+        MemorySegment all = MemorySegment.ofArray(new byte[(int) bytes()]);
+        storage.read(locations.getFirst().object(), start, all.asByteBuffer());
         for (CopyLocation location : locations) {
             MemorySegment stored = all.asSlice(part(location).offset() - start, part(location).bytes());
             if (isSound(location.name(), stored)) {

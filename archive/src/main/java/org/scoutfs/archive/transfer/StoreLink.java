@@ -2,8 +2,6 @@ package org.scoutfs.archive.transfer;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
@@ -70,7 +68,6 @@ public final class StoreLink {
         private final long startNanos = now();
         private final int startDepth = depth.get();
         private final long refusalsBefore = refusals;
-        private final List<byte[]> buffers = new ArrayList<>();
         private boolean ended;
         private boolean closed;
 
@@ -80,32 +77,6 @@ public final class StoreLink {
             running++;
             runningAwaited += awaited ? 1 : 0;
             reservedBytes += bytes;
-        }
-
-        /**
-         * Returns the memory of the slot as one buffer. It may have old contents, and must not be used after the slot
-         * is closed.
-         */
-        public byte[] buffer() {
-            return buffers(Math.toIntExact(bytes)).getFirst();
-        }
-
-        /**
-         * Returns the memory of the slot like {@link #buffer}, but in buffers of one size. The next transfer can reuse
-         * them whatever its length is.
-         */
-        public List<byte[]> buffers(int eachBytes) {
-            while (buffers.isEmpty() || (long) buffers.size() * eachBytes < bytes) {
-                buffers.add(budget.buffer(eachBytes));
-            }
-            return List.copyOf(buffers);
-        }
-
-        /** Gives the slot a buffer of its size that the caller has filled, and returns an unused buffer in exchange. */
-        public byte[] exchange(byte[] filled) {
-            byte[] unused = buffer();
-            buffers.set(0, filled);
-            return unused;
         }
 
         /**
@@ -144,9 +115,7 @@ public final class StoreLink {
                 if (!closed) {
                     closed = true;
                     reservedBytes -= bytes;
-                    budget.free(bytes, null);
-                    buffers.forEach(budget::giveBack);
-                    buffers.clear();
+                    budget.free(bytes);
                     freed.signalAll();
                 }
             } finally {

@@ -3,7 +3,7 @@
  * (docs/dev/decisions/0055-transfers-in-flight.md).
  *
  * <p>Each store has a {@link org.scoutfs.archive.transfer.StoreLink} for each direction. A link hands out slots. A slot
- * is the right to run one transfer, of a file or of a part, and has the memory for it. The link's {@code Depth} finds
+ * is the right to run one transfer, of a file or of a part, and reserves memory for it. The link's {@code Depth} finds
  * out how many slots help, and its {@code RateLimit} limits the bytes per second. One
  * {@link org.scoutfs.archive.transfer.MemoryBudget} limits the memory of all links.
  *

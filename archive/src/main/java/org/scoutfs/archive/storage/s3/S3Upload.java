@@ -10,7 +10,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
-import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.transfer.Transfer;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -24,7 +23,7 @@ final class S3Upload implements ObjectStorage.Upload {
     /** Most packs and segments are far smaller than they might have become, so the first buffer is small. */
     private static final int MIN_BUFFER = 64 << 10;
 
-    /** Most downloads have buffers of this size, so both directions reuse the same memory. */
+    /** A part grows in steps of this size, so that an object which is shorter than expected wastes little. */
     private static final int MAX_BUFFER = 4 << 20;
 
     private final S3Bucket bucket;
@@ -35,7 +34,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private final StoreLink link;
     private final int partBytes;
     private final long expectedBytes;
-    private final Deque<Sending> inFlight = new ArrayDeque<>();
+    private final Deque<Transfer<CompletedPart>> inFlight = new ArrayDeque<>();
     private final List<CompletedPart> sent = new ArrayList<>();
     private int startedParts;
     private long startedBytes;
@@ -45,8 +44,6 @@ final class S3Upload implements ObjectStorage.Upload {
     private boolean failed;
     private boolean finished;
     private String checksum = "";
-
-    private record Sending(Body part, Transfer<CompletedPart> transfer) {}
 
     S3Upload(
             S3Bucket bucket,
@@ -87,8 +84,7 @@ final class S3Upload implements ObjectStorage.Upload {
         long written = startedBytes + filled;
         long wanted = written + neededBytes <= MIN_BUFFER ? 0 : Math.max(neededBytes, expectedBytes - written);
         int bytes = Math.min(Math.clamp(wanted, MIN_BUFFER, MAX_BUFFER), partBytes - filled);
-        byte[] buffer = MemoryBudget.OF_PROCESS.borrow(bytes, Math.min(wanted, partBytes - filled));
-        part.add(ByteBuffer.wrap(buffer, 0, Math.min(buffer.length, partBytes - filled)));
+        part.add(ByteBuffer.allocate(bytes));
     }
 
     /** Returns the collected bytes, and begins the next part. */
@@ -98,11 +94,6 @@ final class S3Upload implements ObjectStorage.Upload {
         startedBytes += filled;
         filled = 0;
         return full;
-    }
-
-    @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a borrowed array.
-    private static void giveBack(Body sentPart) {
-        sentPart.buffers().forEach(buffer -> MemoryBudget.OF_PROCESS.giveBack(buffer.array()));
     }
 
     @FunctionalInterface
@@ -133,7 +124,7 @@ final class S3Upload implements ObjectStorage.Upload {
      * flight, and as a last resort sends the part on the calling thread.
      */
     private void sendPart(S3Parts upload) throws IOException {
-        while (!inFlight.isEmpty() && inFlight.element().transfer.isDone()) {
+        while (!inFlight.isEmpty() && inFlight.element().isDone()) {
             awaitOldest();
         }
         StoreLink.Slot slot = link.tryTake(partBytes);
@@ -147,24 +138,21 @@ final class S3Upload implements ObjectStorage.Upload {
         }
         int number = ++startedParts;
         Body full = takePart();
-        inFlight.add(new Sending(full, link.start(slot, own -> {
+        inFlight.add(link.start(slot, own -> {
             CompletedPart done = upload.send(number, full);
             own.moved(partBytes);
             return done;
-        })));
+        }));
     }
 
     private void sendOnThisThread(S3Parts upload) throws IOException {
-        sent.add(upload.send(++startedParts, new Body(List.copyOf(part))));
-        giveBack(takePart());
+        sent.add(upload.send(++startedParts, takePart()));
     }
 
     private void awaitOldest() throws IOException {
-        Sending oldest = inFlight.remove();
-        try (Transfer<CompletedPart> transfer = oldest.transfer) {
+        try (Transfer<CompletedPart> transfer = inFlight.remove()) {
             sent.add(transfer.await());
         }
-        giveBack(oldest.part);
     }
 
     @Override
@@ -183,7 +171,7 @@ final class S3Upload implements ObjectStorage.Upload {
             });
         }
         finished = true;
-        giveBack(takePart());
+        part.clear();
     }
 
     @Override

@@ -266,7 +266,7 @@ final class CatalogWork implements AutoCloseable {
         removals = indexes == null ? null : new RemovalIndexer(guarded, indexes::directoriesAbove, clock);
         CatalogKeeper kept = new CatalogKeeper(
                 guarded,
-                (afterSeq, visitor) -> readChanges(opened, afterSeq, visitor),
+                (afterSeq, visitor) -> opened.read(afterSeq, watched(visitor)),
                 clock,
                 new FirstState(guarded, new WholeVolume(opened)),
                 removals);
@@ -274,15 +274,6 @@ final class CatalogWork implements AutoCloseable {
         keeper = kept;
         kept.startAt(work.history().firstState());
         return kept;
-    }
-
-    private CommittedCatalog.Progress readChanges(CommittedChanges opened, long afterSeq, CatalogSource.Visitor visitor)
-            throws FsException, IOException {
-        try (VisitorThread beside = new VisitorThread(watched(visitor), host.threads())) {
-            CommittedCatalog.Progress progress = opened.read(afterSeq, beside);
-            beside.finish();
-            return progress;
-        }
     }
 
     private CatalogSource.Visitor watched(CatalogSource.Visitor visitor) {

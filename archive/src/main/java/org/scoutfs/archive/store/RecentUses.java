@@ -5,7 +5,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -28,12 +32,12 @@ public final class RecentUses {
     private final int maxEntries;
 
     @GuardedBy("this")
-    private final TimeTable own = new TimeTable();
+    private final Map<Long, Long> own = new TreeMap<>();
 
     @GuardedBy("this")
     private boolean changed;
 
-    private volatile TimeTable others = new TimeTable();
+    private volatile Map<Long, Long> others = Map.of();
 
     RecentUses(ObjectStorage storage, String folder) {
         this(storage, folder, MAX_ENTRIES);
@@ -49,14 +53,23 @@ public final class RecentUses {
         own.put(ino, seconds);
         // Finding the oldest entries takes a pass, so many go at once.
         if (own.size() > maxEntries + maxEntries / 4) {
-            own.keepLatest(maxEntries);
+            keepLatest();
         }
         changed = true;
     }
 
+    @GuardedBy("this")
+    private void keepLatest() {
+        own.keySet().stream()
+                .sorted(Comparator.comparing(own::get))
+                .limit(Math.max(0, own.size() - maxEntries))
+                .toList()
+                .forEach(own::remove);
+    }
+
     /** Returns the Unix time of a file's last use, or 0 if none is known. */
     public synchronized long last(long ino) {
-        return Math.max(own.get(ino), others.get(ino));
+        return Math.max(own.getOrDefault(ino, 0L), others.getOrDefault(ino, 0L));
     }
 
     /** Whether this process has entries that it has not saved. */
@@ -75,7 +88,7 @@ public final class RecentUses {
         }
     }
 
-    /** Merges the lists of former agents into the list of {@code agent}, and deletes them. */
+    /** Merges the lists of agents that have ended into the list of {@code agent}, and deletes them. */
     void takeOver(List<String> former, String agent) throws IOException {
         merge(former);
         save(agent);
@@ -84,14 +97,12 @@ public final class RecentUses {
 
     private void merge(List<String> agents) throws IOException {
         for (String agent : agents) {
-            TimeTable saved = new TimeTable();
+            Map<Long, Long> saved = new HashMap<>();
             read(folder + agent, saved);
             synchronized (this) {
-                for (long ino : saved.sortedKeys()) {
-                    own.putIfLater(ino, saved.get(ino));
-                    changed = true;
-                }
-                own.keepLatest(maxEntries);
+                saved.forEach((ino, seconds) -> own.merge(ino, seconds, Math::max));
+                changed |= !saved.isEmpty();
+                keepLatest();
             }
         }
     }
@@ -103,13 +114,8 @@ public final class RecentUses {
                 return;
             }
             changed = false;
-            own.keepLatest(maxEntries);
-            for (long ino : own.sortedKeys()) {
-                text.append(Long.toUnsignedString(ino))
-                        .append(' ')
-                        .append(own.get(ino))
-                        .append('\n');
-            }
+            keepLatest();
+            own.forEach((ino, seconds) -> text.append(Long.toUnsignedString(ino) + " " + seconds + "\n"));
         }
         try {
             storage.put(folder + agent, text.toString().getBytes(US_ASCII));
@@ -128,7 +134,7 @@ public final class RecentUses {
 
     /** Loads the saved lists, except those that were last written before {@code sinceSeconds}. */
     void load(long sinceSeconds) throws IOException {
-        TimeTable saved = new TimeTable();
+        Map<Long, Long> saved = new HashMap<>();
         storage.forEach(folder, object -> {
             if (object.modifiedSeconds() >= sinceSeconds) {
                 read(object.name(), saved);
@@ -138,14 +144,14 @@ public final class RecentUses {
         others = saved;
     }
 
-    private void read(String object, TimeTable into) throws IOException {
+    private void read(String object, Map<Long, Long> into) throws IOException {
         try {
             new String(storage.get(object), US_ASCII)
                     .lines()
                     .map(LINE::matcher)
                     .filter(Matcher::matches)
-                    .forEach(line ->
-                            into.putIfLater(Long.parseUnsignedLong(line.group(1)), Long.parseLong(line.group(2))));
+                    .forEach(line -> into.merge(
+                            Long.parseUnsignedLong(line.group(1)), Long.parseLong(line.group(2)), Math::max));
         } catch (NoSuchFileException e) {
             // That agent has saved no list.
         }

@@ -25,7 +25,6 @@ import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.error.FsException;
@@ -262,8 +261,7 @@ final class CatalogWork implements AutoCloseable {
         catalog.expected().begin();
         marked = false;
         Catalog guarded = catalogOfTerm(term);
-        VolumeIndexes indexes = volume.indexes();
-        removals = indexes == null ? null : new RemovalIndexer(guarded, indexes::directoriesAbove, clock);
+        removals = new RemovalIndexer(guarded, volume.indexes()::directoriesAbove, clock);
         CatalogKeeper kept = new CatalogKeeper(
                 guarded,
                 (afterSeq, visitor) -> opened.read(afterSeq, watched(visitor)),

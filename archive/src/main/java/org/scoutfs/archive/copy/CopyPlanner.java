@@ -119,7 +119,7 @@ final class CopyPlanner {
                 .toList();
         Set<Long> unmarked = new HashSet<>();
         if (!marks.isEmpty()) {
-            Objects.requireNonNull(statuses.indexes()).change(marks, (ino, _) -> unmarked.add(ino));
+            statuses.indexes().change(marks, (ino, _) -> unmarked.add(ino));
         }
         return unmarked;
     }
@@ -130,7 +130,7 @@ final class CopyPlanner {
      */
     private @Nullable Result decide(FileStatus file, boolean unmarked, Plan plan) throws FsException {
         VolumeFile.State state = file.state();
-        SumCheck sum = SumCheck.of(statuses.indexes() == null ? null : file.facts());
+        SumCheck sum = SumCheck.of(file.facts());
         if (unmarked) {
             return files.failed(file.ino(), "its rule leaves out this store, and that cannot be noted on the file");
         }

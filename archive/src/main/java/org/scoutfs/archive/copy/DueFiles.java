@@ -3,7 +3,6 @@ package org.scoutfs.archive.copy;
 import java.util.List;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.rules.Exclusion;
-import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.error.FsException;
@@ -37,14 +36,13 @@ final class DueFiles {
      * @param now whether to begin a new round without waiting for the pause after the last one
      */
     List<Long> due(boolean now) throws FsException {
-        RuleBook rules = statuses.book();
-        if (rules == null || next.equals(first) && !now && clock.nanoTime() - roundNanos < 0) {
+        if (next.equals(first) && !now && clock.nanoTime() - roundNanos < 0) {
             return List.of();
         }
         if (next.equals(first)) {
             roundNanos = clock.nanoTime();
         }
-        List<Marked> batch = rules.indexes().marked(next, BATCH).stream()
+        List<Marked> batch = statuses.indexes().marked(next, BATCH).stream()
                 .filter(entry -> entry.mark().equals(first.mark()))
                 .toList();
         if (batch.size() < BATCH) {

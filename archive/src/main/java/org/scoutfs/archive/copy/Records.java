@@ -41,7 +41,7 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Sets the records of new copies in one store on their files, with the marks that follow from them. It sets many with
- * one call if the mount supports that.
+ * one call.
  *
  * <p>A record is set only if the file still has the record that it had when its copy was planned. This process may have
  * hung for days since. Meanwhile another host may have copied, checked and released the file, and prune may have
@@ -162,7 +162,7 @@ final class Records {
      */
     private Set<Long> setBatch(List<Written> copies) throws FsException {
         Map<Long, SumCheck> bare = new HashMap<>();
-        for (Written copy : volume.indexes() == null ? List.<Written>of() : copies) {
+        for (Written copy : copies) {
             Planned before = planned.get(copy.ino());
             if (before != null && before.bare) {
                 bare.put(copy.ino(), SumCheck.of(copy.state().toFacts(copy.ino(), Map.of())));
@@ -212,8 +212,8 @@ final class Records {
     }
 
     /**
-     * Sets the record of a file that the batch has left out, because the file or its record has changed, its sum is
-     * wrong, or the mount takes no batches.
+     * Sets the record of a file that the batch has left out, because the file or its record has changed, or its sum is
+     * wrong.
      */
     private Result setAlone(VolumeFile file, Written copy) throws FsException, IOException {
         Planned before = planned.get(copy.ino());

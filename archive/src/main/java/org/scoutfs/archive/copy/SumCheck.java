@@ -19,8 +19,7 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
 /**
- * Compares the {@link GivenSum} of a file, as it was just read, with the sum of a copy. On a volume of format version
- * 1, no file has a given sum.
+ * Compares the {@link GivenSum} of a file, as it was just read, with the sum of a copy.
  */
 final class SumCheck {
     private static final SumCheck NONE = new SumCheck(null);
@@ -33,13 +32,8 @@ final class SumCheck {
         this.given = file == null ? "" : GivenSum.of(file.attribute(FileFacts.GIVEN_SUM));
     }
 
-    /**
-     * Returns the check for a file.
-     *
-     * @param file the file's facts; null on a volume of format version 1
-     */
-    static SumCheck of(@Nullable FileFacts file) {
-        return file == null ? NONE : new SumCheck(file);
+    static SumCheck of(FileFacts file) {
+        return new SumCheck(file);
     }
 
     static SumCheck of(Volume volume, long ino) throws FsException {
@@ -55,17 +49,12 @@ final class SumCheck {
 
     private static Map<Long, SumCheck> of(Volume volume, List<Long> inos, VolumeIndexes.Failed failed)
             throws FsException {
-        VolumeIndexes indexes = volume.indexes();
         Map<Long, SumCheck> checks = new HashMap<>();
-        if (indexes == null || inos.isEmpty()) {
-            inos.forEach(ino -> checks.put(ino, NONE));
-        } else {
-            indexes.facts(inos, false, failed).forEach(file -> checks.put(file.ino(), new SumCheck(file)));
-        }
+        volume.indexes().facts(inos, false, failed).forEach(file -> checks.put(file.ino(), new SumCheck(file)));
         return checks;
     }
 
-    /** Returns the facts that were read; null on a volume of format version 1. */
+    /** Returns the facts that were read; null if the file has no name. */
     @Nullable
     FileFacts facts() {
         return file;
@@ -168,7 +157,7 @@ final class SumCheck {
      */
     void mark(Volume volume, @Nullable String sha256) throws FsException {
         if (file != null && !Objects.equals(file.attribute(GivenSum.WRONG_MARK), sha256)) {
-            Objects.requireNonNull(volume.indexes())
+            volume.indexes()
                     .change(
                             List.of(new AttributeChange(file.ino(), GivenSum.WRONG_MARK, sha256)),
                             VolumeIndexes.Failed.THROW);

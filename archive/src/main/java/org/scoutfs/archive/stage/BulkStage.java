@@ -19,7 +19,6 @@ import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.FileRun;
-import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -237,15 +236,8 @@ public final class BulkStage implements AutoCloseable {
     }
 
     private List<OfflineFile> plan(List<Long> inos, VolumeIndexes.Failed unreadable) throws FsException {
-        RuleBook book = staging.files().book();
-        if (book == null) {
-            return staging.files().facts(inos, unreadable).stream()
-                    .filter(OfflineFile::isOffline)
-                    .map(staging::offline)
-                    .toList();
-        }
         List<OfflineFile> offline = new ArrayList<>();
-        for (RuledFile file : book.find(inos, unreadable).inodes()) {
+        for (RuledFile file : staging.files().book().find(inos, unreadable).inodes()) {
             if (OfflineFile.isOffline(file.facts())) {
                 offline.add(staging.offline(file.facts()));
                 if (offline.getLast().simple()) {

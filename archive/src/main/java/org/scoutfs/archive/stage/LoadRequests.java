@@ -11,7 +11,6 @@ import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
@@ -62,7 +61,7 @@ final class LoadRequests {
      * @throws DamagedObjectException if the last request for the file has failed for good; the next call requests it
      *     again
      */
-    boolean request(@Nullable VolumeIndexes indexes, long ino, IndexMark mark, long awaitedByte)
+    boolean request(VolumeIndexes indexes, long ino, IndexMark mark, long awaitedByte)
             throws FsException, IOException {
         return request(indexes, ino, mark, awaitedByte, asked, asked::remove);
     }
@@ -80,7 +79,7 @@ final class LoadRequests {
      * @throws DamagedObjectException if today's request has failed for good, and there has been no other since
      * @return whether a mark was changed
      */
-    boolean requestDaily(@Nullable VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
+    boolean requestDaily(VolumeIndexes indexes, long ino, IndexMark mark) throws FsException, IOException {
         if (clock.nanoTime() - dayNanos >= TimeUnit.DAYS.toNanos(1)) {
             dayNanos = clock.nanoTime();
             askedToday.clear();
@@ -89,17 +88,13 @@ final class LoadRequests {
     }
 
     private static boolean request(
-            @Nullable VolumeIndexes indexes,
+            VolumeIndexes indexes,
             long ino,
             IndexMark mark,
             long awaitedByte,
             Set<Long> asked,
             LongPredicate failureCounts)
             throws FsException, IOException {
-        if (indexes == null) {
-            throw new FsException(
-                    Errno.EOPNOTSUPP, "files can be staged from tape only on a volume of format version 2");
-        }
         for (FileFacts file : indexes.facts(List.of(ino), false, VolumeIndexes.Failed.THROW)) {
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = FailureMark.parse(file.attribute(FailureMark.NAME));

@@ -248,8 +248,7 @@ public final class ProgramRecalls {
         VolumeIndexes indexes = staging.indexes();
         IndexMark mark = new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(uid), LoadRequests.PROGRAM);
         try {
-            if (staging.loadRequests.request(indexes, ino, mark, awaitedBytes.getOrDefault(ino, 0L))
-                    && indexes != null) {
+            if (staging.loadRequests.request(indexes, ino, mark, awaitedBytes.getOrDefault(ino, 0L))) {
                 IndexMark ahead = new IndexMark(IndexMark.Kind.STAGE, mark.high(), LoadRequests.NO_PROGRAM);
                 List<Long> neighbours = readsAhead(uid) ? readAhead.onSameMedium(indexes, ino, uid) : List.of();
                 indexes.change(

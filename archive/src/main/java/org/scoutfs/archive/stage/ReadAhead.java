@@ -113,8 +113,8 @@ final class ReadAhead {
      */
     void recall(long ino, int uid) throws FsException {
         VolumeIndexes indexes = staging.indexes();
-        List<FileFacts> found = indexes == null ? List.of() : indexes.facts(List.of(ino), true, (_, _) -> {});
-        if (indexes == null || found.isEmpty() || found.getFirst().links().isEmpty()) {
+        List<FileFacts> found = indexes.facts(List.of(ino), true, (_, _) -> {});
+        if (found.isEmpty() || found.getFirst().links().isEmpty()) {
             return;
         }
         FileFacts facts = found.getFirst();

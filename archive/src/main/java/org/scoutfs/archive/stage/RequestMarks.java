@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.scoutfs.archive.review.FileReview;
 import org.scoutfs.archive.rules.RuledFile;
@@ -34,7 +33,7 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
     /** Also sets the marks of online files, in the same call to the mount. A file counts as remaining if that fails. */
     Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, Staging staging) throws FsException {
         return end(inos, failures, (unreadable, marks) -> {
-            List<RuledFile> files = Objects.requireNonNull(staging.files().book())
+            List<RuledFile> files = staging.files().book()
                     .find(List.copyOf(inos), unreadable)
                     .inodes();
             long now = staging.context().nowSeconds();

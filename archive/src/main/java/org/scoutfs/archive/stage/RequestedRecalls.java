@@ -176,10 +176,7 @@ public final class RequestedRecalls {
      * @return whether all were served, and none was postponed or has failed
      */
     public boolean drain() throws FsException, InterruptedException {
-        VolumeIndexes indexes = staging.indexes();
-        if (indexes != null) {
-            indexes.refresh();
-        }
+        staging.indexes().refresh();
         users.clear();
         incomplete = false;
         draining = true;
@@ -191,9 +188,6 @@ public final class RequestedRecalls {
 
     private boolean serve() throws FsException, InterruptedException {
         VolumeIndexes indexes = staging.indexes();
-        if (indexes == null) {
-            return false;
-        }
         Set<Long> present = new HashSet<>();
         List<User> reading = new ArrayList<>();
         for (long uid = 0; uid <= IndexMark.MAX_NUMBER; uid++) {
@@ -328,7 +322,7 @@ public final class RequestedRecalls {
         int uid = (int) user.uid;
         List<OfflineFile> files = new ArrayList<>();
         VolumeIndexes.Failed unreadable = (ino, why) -> ended.add(new Ended(ino, uid, new RecallResult.Later(why)));
-        RuleBook book = Objects.requireNonNull(staging.files().book());
+        RuleBook book = staging.files().book();
         for (RuledFile ruled : book.find(List.copyOf(due.keySet()), unreadable).inodes()) {
             FileFacts facts = ruled.facts();
             if (facts.marks(IndexMark.Kind.STAGE).isEmpty()) {

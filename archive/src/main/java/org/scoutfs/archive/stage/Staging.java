@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.files.RecallMark;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -131,8 +130,7 @@ public final class Staging {
         return files;
     }
 
-    /** Returns the volume's indexes; null if it has none. See {@link Volume#indexes}. */
-    public @Nullable VolumeIndexes indexes() throws FsException {
+    public VolumeIndexes indexes() {
         return files.indexes();
     }
 
@@ -219,10 +217,7 @@ public final class Staging {
 
     /** Sets marks without which files only stay online for longer. */
     private void change(List<AttributeChange> marks) throws FsException {
-        VolumeIndexes indexes = indexes();
-        if (indexes != null && !marks.isEmpty()) {
-            indexes.change(marks, (_, _) -> {});
-        }
+        indexes().change(marks, (_, _) -> {});
     }
 
     /**

@@ -16,7 +16,6 @@ import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.OfflineVersion;
@@ -42,11 +41,8 @@ final class FileWitness {
     /** @param special the inodes that must not be opened, because opening a FIFO would block */
     FileWitness(Volume volume, ArchiveStore store, List<Long> ascending, InodeSet special) throws FsException {
         this.store = store;
-        VolumeIndexes indexes = volume.indexes();
-        if (indexes != null) {
-            for (FileFacts file : indexes.facts(ascending, false, (_, _) -> {})) {
-                read(file.ino(), VolumeFile.State.of(file), file::attribute);
-            }
+        for (FileFacts file : volume.indexes().facts(ascending, false, (_, _) -> {})) {
+            read(file.ino(), VolumeFile.State.of(file), file::attribute);
         }
         long[] group = {};
         long groupNumber = -1;

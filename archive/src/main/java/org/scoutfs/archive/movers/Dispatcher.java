@@ -130,12 +130,11 @@ final class Dispatcher<T> {
     }
 
     /**
-     * Starts the dispatcher's thread if there are movers and it is not running yet. A volume of format version 1 has no
-     * movers. Thread-safe.
+     * Starts the dispatcher's thread if there are movers and it is not running yet. Thread-safe.
      */
     void start() throws FsException {
-        VolumeIndexes indexes = running.get() ? null : context.volume().indexes();
-        if (indexes == null || context.isStopped() || !running.compareAndSet(false, true)) {
+        VolumeIndexes indexes = context.volume().indexes();
+        if (context.isStopped() || !running.compareAndSet(false, true)) {
             return;
         }
         boolean started = false;

@@ -38,20 +38,18 @@ public final class RuleBook {
         this.log = log;
     }
 
-    /** Returns the volume's rule book for its present stores; null on a volume of format version 1. */
-    public static @Nullable RuleBook of(Volume volume, AgentLog log) throws FsException {
+    /** Returns the volume's rule book for its present stores. */
+    public static RuleBook of(Volume volume, AgentLog log) throws FsException {
         return of(volume, ArchiveSettings.read(volume), log);
     }
 
     /**
-     * Returns the volume's rule book, or null on a volume of format version 1, where the agent's options apply to all
-     * files.
+     * Returns the volume's rule book.
      *
      * @param settings say which stores the names in the rules mean
      */
-    public static @Nullable RuleBook of(Volume volume, ArchiveSettings settings, AgentLog log) throws FsException {
-        VolumeIndexes indexes = volume.indexes();
-        return indexes == null ? null : new RuleBook(volume, indexes, settings, log);
+    public static RuleBook of(Volume volume, ArchiveSettings settings, AgentLog log) throws FsException {
+        return new RuleBook(volume, volume.indexes(), settings, log);
     }
 
     public VolumeIndexes indexes() {

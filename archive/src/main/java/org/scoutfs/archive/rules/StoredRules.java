@@ -216,9 +216,6 @@ public final class StoredRules {
      */
     public static @Nullable String keep(Volume volume) throws FsException {
         VolumeIndexes indexes = volume.indexes();
-        if (indexes == null) {
-            return null;
-        }
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             String duplicate = root.record(PinLimits.FORMER_RULES);
             ArchiveSettings settings = ArchiveSettings.read(volume);

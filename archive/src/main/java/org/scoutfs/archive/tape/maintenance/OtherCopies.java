@@ -119,8 +119,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
             VolumeIndexes indexes = staging.volume().indexes();
             // Opens only regular files: in another history the inode number may belong to a FIFO, and opening that
             // would block.
-            if (indexes == null
-                    || indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
+            if (indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
                             .noneMatch(facts -> VolumeFile.State.of(facts).regular())) {
                 throw new DamagedObjectException("the file is gone");
             }

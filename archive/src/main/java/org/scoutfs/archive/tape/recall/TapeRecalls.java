@@ -256,7 +256,7 @@ public final class TapeRecalls {
      */
     private void dropStuckFiles() throws FsException, IOException {
         VolumeIndexes indexes = staging.indexes();
-        if (indexes == null || order.size() == 0) {
+        if (order.size() == 0) {
             return;
         }
         List<Entry> stuck = order.stuck(reach(), staging.room());

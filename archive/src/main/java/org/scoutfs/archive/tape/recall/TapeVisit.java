@@ -41,7 +41,6 @@ import org.scoutfs.archive.tape.recall.TapeOrder.Entry;
 import org.scoutfs.archive.tape.recall.TapeOrder.Spot;
 import org.scoutfs.archive.tape.recall.TapeOrder.Stop;
 import org.scoutfs.archive.tape.recall.TapeOrder.Tape;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
@@ -104,7 +103,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
             // library may already have staged them.
             if (record == null
                     || entries.size() <= RUN_FILES
-                            && TapeRecalls.requested(indexes(), entries).isEmpty()) {
+                            && TapeRecalls.requested(staging.indexes(), entries).isEmpty()) {
                 stops.forEach(stop -> ended.add(stop.entry()));
                 stops.clear();
                 return;
@@ -136,7 +135,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         while (!stops.isEmpty() && !givesWay(mount)) {
             List<Stop> run = nextRun();
             Set<Long> requested = TapeRecalls.requested(
-                    indexes(), run.stream().map(Stop::entry).toList());
+                    staging.indexes(), run.stream().map(Stop::entry).toList());
             Set<Long> staged = stageSmall(run, requested);
             for (Stop stop : run) {
                 long ino = stop.entry().file.ino();
@@ -288,17 +287,13 @@ final class TapeVisit implements TapeReader, CopyAccess {
         endedNanos = staging.clock().nanoTime();
         try {
             List<Long> inos = ended.stream().map(entry -> entry.file.ino()).toList();
-            new RequestMarks(staging.volume(), indexes()).end(inos, failures);
+            new RequestMarks(staging.volume(), staging.indexes()).end(inos, failures);
             recalls.failed.addAndGet(failures.size());
         } finally {
             ended.forEach(order::remove);
             ended.clear();
             failures.clear();
         }
-    }
-
-    private VolumeIndexes indexes() throws FsException {
-        return Objects.requireNonNull(staging.indexes(), "requests are in an index");
     }
 
     @Override

@@ -138,11 +138,9 @@ final class TapeBatch implements AutoCloseable {
         VolumeIndexes indexes = volume.indexes();
         FilePaths paths = new FilePaths();
         Map<Long, FileFacts> facts = new HashMap<>();
-        if (indexes != null) {
-            List<FileFacts> found = indexes.facts(items.stream().map(Item::ino).toList(), true, (_, _) -> {});
-            paths.read(indexes, found);
-            found.forEach(file -> facts.put(file.ino(), file));
-        }
+        List<FileFacts> found = indexes.facts(items.stream().map(Item::ino).toList(), true, (_, _) -> {});
+        paths.read(indexes, found);
+        found.forEach(file -> facts.put(file.ino(), file));
         List<Named> named = new ArrayList<>();
         for (Item item : items) {
             FileFacts file = facts.get(item.ino());

@@ -111,8 +111,7 @@ final class RuleTable {
     }
 
     long size(String key, long otherwise) throws BadRulesException {
-        // The agents of earlier releases parse the same text.
-        return number(key, otherwise, ByteSizes.SizeConverter::plain);
+        return number(key, otherwise, new ByteSizes.SizeConverter()::convert);
     }
 
     long seconds(String key, long otherwise, Function<String, Long> spans) throws BadRulesException {

@@ -15,7 +15,7 @@ final class PatternParser {
 
     /** Which characters are special in a pattern. */
     enum Syntax {
-        /** Only {@code *} and {@code ?} are special. Older versions of ScoutFS know only this syntax. */
+        /** Only {@code *} and {@code ?} are special. Stored rules may have this syntax. */
         SIMPLE,
         /** Brackets, braces and the backslash are special, too. */
         SHELL

@@ -106,7 +106,7 @@ public final class RuleStores {
         if (store.heir() != 0 || store.namesake() != 0) {
             return settings.store(store.heir() != 0 ? store.heir() : store.namesake());
         }
-        // Earlier releases note no namesake when they rename cold to cold-lost.
+        // The settings may lack the namesake of a store that was renamed from cold to cold-lost.
         return store.name().startsWith(name + "-" + store.state().word()) ? settings.findStore(name) : null;
     }
 

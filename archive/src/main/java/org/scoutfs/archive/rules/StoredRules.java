@@ -6,7 +6,6 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -16,8 +15,6 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.rules.PatternParser.Syntax;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.archive.volume.VolumeIndexes;
-import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.PinLimits;
@@ -30,29 +27,17 @@ import org.scoutfs.format.PinLimits;
  *
  * <pre>pin_bytes=N pin_seconds=N id=HEX known=N user:NAME=UID store:NAME=ID   names URL-encoded, numbers decimal</pre>
  *
- * <p>Older versions of ScoutFS treat brackets, braces and backslashes in a pattern as plain characters. So does this
- * version, unless the header has the word {@code patterns=shell}. Only a text that uses these characters gets that
- * word. The text is then stored as comments behind {@link #STAND_IN}, the only rule that an older agent sees. A text
- * that such an agent cannot parse would be unsafe, because a running agent then keeps its previous rules and releases
- * files by them.
+ * <p>Brackets, braces and backslashes in a pattern are plain characters, unless the header has the word
+ * {@code patterns=shell}. A stored text may stand as comments behind {@link #WRAPPER}.
  */
 public final class StoredRules {
     /** The maximum size of the rules text, so that it fits into an attribute together with the header line. */
     public static final int MAX_BYTES = 48 << 10;
 
     private static final String ID = "\\p{XDigit}{16}";
-    private static final String SHELL_WORD = "patterns=shell";
 
-    /**
-     * The rule that an older agent sees instead of rules with shell patterns. Stored texts begin with it, so it must
-     * never change.
-     */
-    private static final String STAND_IN = """
-        [[rule]]
-        name = "the rules need a later release of the agent"
-        release = false
-        #\
-        """;
+    private static final String WRAPPER =
+            "[[rule]]\nname = \"the rules need a later release of the agent\"\nrelease = false\n#";
 
     private StoredRules() {}
 
@@ -79,16 +64,15 @@ public final class StoredRules {
         Names noting = new Names(
                 name -> used.computeIfAbsent("user:" + name, _ -> names.user(name)),
                 name -> used.computeIfAbsent("store:" + name, _ -> names.store(name)));
-        RulesParser parser = new RulesParser(noting, Syntax.SHELL).forNewRules();
-        Rules rules = parser.parse(HexFormat.of().toHexDigits(id), text);
+        Rules rules = new RulesParser(noting, Syntax.SHELL)
+                .forNewRules()
+                .parse(HexFormat.of().toHexDigits(id), text);
         StringBuilder line = new StringBuilder(rules.pins().text() + " id=" + rules.id());
         used.forEach((name, number) -> line.append(' ')
                 .append(URLEncoder.encode(name, UTF_8))
                 .append('=')
                 .append(number));
-        return parser.dependsOnSyntax()
-                ? line + " " + SHELL_WORD + "\n" + STAND_IN + text.replaceAll("\r\n?|\n", "$0#")
-                : line + "\n" + text;
+        return line + " patterns=shell\n" + text;
     }
 
     /** Parses the rules in a value of the attribute. */
@@ -167,19 +151,14 @@ public final class StoredRules {
     /** Returns the rules text in an attribute value, as the administrator gave it. */
     public static String text(String value) {
         String stored = value.substring(value.indexOf('\n') + 1);
-        return hasShellPatterns(value) ? stored.substring(STAND_IN.length()).replaceAll("([\r\n])#", "$1") : stored;
+        return stored.startsWith(WRAPPER) ? stored.substring(WRAPPER.length()).replaceAll("([\r\n])#", "$1") : stored;
     }
 
-    /** Returns whether the rules have patterns that older agents do not know. Such agents then release nothing. */
     public static boolean hasShellPatterns(String value) {
-        int end = value.indexOf('\n') + 1;
-        return value.startsWith(" " + SHELL_WORD + "\n" + STAND_IN, end - SHELL_WORD.length() - 2);
+        return "shell".equals(words(value).get("patterns"));
     }
 
-    /**
-     * Returns whether an older version of ScoutFS has stored patterns that would change their meaning if the text were
-     * set again.
-     */
+    /** Returns whether the stored patterns would change their meaning if the text were set again. */
     public static boolean hasOutdatedPatterns(String value) {
         try {
             RulesParser parser = parser(value);
@@ -203,37 +182,25 @@ public final class StoredRules {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             root.setRecord(PinLimits.RULES, withKnownStores(value, ArchiveSettings.read(volume)));
         }
-        keep(volume);
         volume.sync();
     }
 
     /**
-     * Takes over the rules of an earlier release, or notes that there are none. From then on
-     * {@link PinLimits#FORMER_RULES} is only a duplicate of the rules that act, which this method renews. Agents of
-     * earlier releases go by it, and would otherwise copy files into stores that their rule leaves out.
+     * Takes over the rules of {@link PinLimits#FORMER_RULES}, or notes that there are none, unless the volume has
+     * {@link PinLimits#RULES}. After that, a copy of another root's attributes cannot bring any rules.
      *
      * @return the rules that act; null if there are none
      */
     public static @Nullable String keep(Volume volume) throws FsException {
-        VolumeIndexes indexes = volume.indexes();
+        ArchiveSettings settings = ArchiveSettings.read(volume);
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            String duplicate = root.record(PinLimits.FORMER_RULES);
-            ArchiveSettings settings = ArchiveSettings.read(volume);
             if (root.record(PinLimits.RULES) == null) {
-                String value = duplicate == null ? "" : withKnownStores(duplicate, settings);
+                String former = root.record(PinLimits.FORMER_RULES);
+                String value = former == null ? "" : withKnownStores(former, settings);
                 boolean _ = root.replaceRecord(new RecordChange(Volume.ROOT, PinLimits.RULES, null, value));
             }
-            String stored = read(volume);
-            String acting = stored == null ? null : new RuleStores(stored, settings).acting();
-            if (acting == null && duplicate != null) {
-                indexes.change(
-                        List.of(AttributeChange.remove(Volume.ROOT, PinLimits.FORMER_RULES)),
-                        VolumeIndexes.Failed.THROW);
-            } else if (acting != null && !acting.equals(duplicate)) {
-                boolean _ =
-                        root.replaceRecord(new RecordChange(Volume.ROOT, PinLimits.FORMER_RULES, duplicate, acting));
-            }
-            return acting;
         }
+        String stored = read(volume);
+        return stored == null ? null : new RuleStores(stored, settings).acting();
     }
 }

@@ -22,7 +22,6 @@ import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.SimpleCredentials;
@@ -65,12 +64,6 @@ class PlacementTest {
         assertThat(StoredRules.decode(rules.acting()).all().getFirst().stores()).containsExactly(id);
         assertThat(rules.text().replace('"', '\'')).isEqualTo(RULE.replace("tape", name));
         assertThat(rules.gaps()).isEmpty();
-    }
-
-    private String duplicate() throws Exception {
-        try (VolumeFile root = v.volume.open(Volume.ROOT, Volume.Access.READ)) {
-            return String.valueOf(root.record(PinLimits.FORMER_RULES));
-        }
     }
 
     @Test
@@ -146,7 +139,6 @@ class PlacementTest {
             assertThat(RuleStores.read(v.volume, ArchiveSettings.read(v.volume)).gaps())
                     .singleElement()
                     .matches(gap -> gap.text().contains("'on-site' has no store in use, since tape is lost"));
-            assertThat(StoredRules.stores(duplicate()).values()).doesNotContain(A, B);
 
             f.change(now -> now.withNameFree("tape", C)
                     .with(new KnownStore(C, "tape", f.path(C).toString(), State.ACTIVE, false, 0, 0)));
@@ -178,18 +170,16 @@ class PlacementTest {
     }
 
     @Test
-    void theRulesOfAnEarlierReleaseAreTakenOverAndThenOutliveTheirFormerAttribute() throws Exception {
+    void theRulesOfTheTrustedAttributeAreTakenOverOnce() throws Exception {
         f.run(() -> {
             f.add(A, B);
             v.set(Volume.ROOT, PinLimits.FORMER_RULES, encode(RULE));
             f.start();
             v.awaitCopies(v.create("/private/first", 100), A);
-            String kept = duplicate();
 
             for (String other : new String[] {null, encode("")}) {
                 v.set(Volume.ROOT, PinLimits.FORMER_RULES, other);
                 assertThat(StoredRules.text(StoredRules.read(v.volume))).isEqualTo(RULE);
-                v.await("the duplicate for older agents", () -> duplicate().equals(kept));
             }
             assertThat(v.vfs.listxattr(CALLER, Volume.ROOT)).isEmpty();
             assertThatThrownBy(() -> v.vfs.getxattr(
@@ -209,7 +199,7 @@ class PlacementTest {
 
             v.set(Volume.ROOT, PinLimits.FORMER_RULES, encode(RULE));
             v.awaitCopies(v.create("/private/file", 100), A, B);
-            v.await("the removal of the foreign rules", () -> duplicate().equals("null"));
+            assertThat(StoredRules.read(v.volume)).isNull();
         });
     }
 }

@@ -179,7 +179,7 @@ class StoredRulesTest {
     }
 
     @Test
-    void patternsThatAnEarlierReleaseHasStoredKeepTheirMeaning() throws Exception {
+    void patternsThatAreStoredWithTheSimpleSyntaxKeepTheirMeaning() throws Exception {
         String value = """
             pin_bytes=1 pin_seconds=1 id=0000000000000001
             [[rule]]
@@ -193,23 +193,28 @@ class StoredRulesTest {
     }
 
     @Test
-    void anEarlierAgentReleasesNothingUnderPatternsThatItDoesNotKnow() throws Exception {
-        String text =
-                "# it's\r\n[pins]\rsize = '1T'\n\n#\n[[rule]]\nfiles = '*.[ch]'\nrelease = false\n[[rule]]\nstub = 1";
-        String value = StoredRules.encode(text, NAMES, 1);
-        // An earlier release ignores that word.
-        Rules earlier = StoredRules.decode(value.replace(" patterns=shell", ""));
+    void rulesThatAreStoredAsCommentsAreRead() throws Exception {
+        String text = "# it's\r\n[pins]\rsize = '1T'\n\n#\n[[rule]]\nfiles = '*.[ch]'\nstub = 1";
+        String value = """
+            pin_bytes=1099511627776 pin_seconds=1 id=0000000000000001 patterns=shell
+            [[rule]]
+            name = "the rules need a later release of the agent"
+            release = false
+            ## it's\r
+            #[pins]\r#size = '1T'
+            #
+            ##
+            #[[rule]]
+            #files = '*.[ch]'
+            #stub = 1""";
 
-        assertThat(of(earlier, "/a.c", 1, 0, 0).releases()).isFalse();
-        assertThat(of(earlier, "/a.c", 1, 0, 0).stores()).isNull();
         assertThat(StoredRules.text(value)).isEqualTo(text);
+        assertThat(fits(StoredRules.decode(value), "a.c")).isTrue();
+        assertThat(fits(StoredRules.decode(value), "a.x")).isFalse();
         assertThat(StoredRules.hasOutdatedPatterns(value)).isFalse();
-        assertThat(PinLimits.parse(value).bytes()).isEqualTo(1L << 40);
-    }
-
-    @Test
-    void rulesWithoutNewPatternsAreStoredAsEarlierAgentsReadThem() throws Exception {
-        assertThat(StoredRules.encode(TEXT, NAMES, 1)).endsWith("user%3Aalice=1000\n" + TEXT);
+        String again = StoredRules.encode(text, NAMES, 1);
+        assertThat(again).endsWith(" patterns=shell\n" + text);
+        assertThat(PinLimits.parse(again).bytes()).isEqualTo(1L << 40);
     }
 
     @Test

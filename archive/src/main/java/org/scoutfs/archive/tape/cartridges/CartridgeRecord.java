@@ -29,8 +29,7 @@ import org.scoutfs.tape.cartridge.TarLocation;
  *
  * @param last the location of the last tar file that is confirmed and recorded, or of the label if there is none
  * @param bytes the total size of all tar files
- * @param writtenSeconds when the last tar file was begun; 0 if there is none, or if an older version of ScoutFS wrote
- *     them
+ * @param writtenSeconds when the last tar file was begun; 0 if there is none, or if the record lacks the time
  * @param states all states that the cartridge is in; empty if it is open
  * @param errors the number of read and write errors
  * @param verifiedSeconds when the whole cartridge was last read; 0 if never
@@ -344,12 +343,7 @@ public record CartridgeRecord(
         return records;
     }
 
-    /**
-     * Encodes this record. Earlier releases read only "state" and "errors". They would retire an unseen cartridge that
-     * is called lost, and they distrust an unseen or a formerly disabled one only if it has errors.
-     */
     byte[] encode() {
-        boolean needsError = is(State.UNSEEN) ? !isTrusted() : is(State.SUSPECT);
         return new Fields()
                 .with("store", label.store())
                 .with("barcode", label.barcode())
@@ -363,8 +357,6 @@ public record CartridgeRecord(
                 .with("last_blocks", last.blocks())
                 .with("bytes", bytes)
                 .with("written", writtenSeconds)
-                .with("state", (is(State.UNSEEN) ? State.UNSEEN : state()).word())
-                .with("errors", needsError ? Math.max(1, errors) : errors)
                 .withList("states", states.stream().sorted().map(State::word).toList())
                 .with("error_count", errors)
                 .with("verified", verifiedSeconds)
@@ -392,7 +384,7 @@ public record CartridgeRecord(
                 HexFormat.fromHexDigitsToLong(fields.text("labelling")),
                 (int) fields.number("block_bytes"),
                 new WallTime(fields.number("labelled_seconds"), (int) fields.number("labelled_nanos")));
-        boolean earlier = !fields.has("error_count");
+        boolean singleState = !fields.has("error_count");
         CartridgeRecord record = new CartridgeRecord(
                 label,
                 new TarLocation(
@@ -404,15 +396,15 @@ public record CartridgeRecord(
                 fields.number("bytes"),
                 fields.has("written") ? fields.number("written") : 0,
                 fields.list("states").stream().map(CartridgeRecord::parseState).collect(Collectors.toSet()),
-                (int) fields.number(earlier ? "errors" : "error_count"),
+                (int) fields.number(singleState ? "errors" : "error_count"),
                 fields.number("verified"),
                 fields.text("problem"),
                 origins(fields.has("origins") ? fields.text("origins") : ""),
                 readFiles(fields));
-        return earlier ? record.withSingleState(parseState(fields.text("state"))) : record;
+        return singleState ? record.withSingleState(parseState(fields.text("state"))) : record;
     }
 
-    /** Of a record that an earlier release has written, only the times of the last write and verification tell. */
+    /** Of a record without {@code read_files}, only the times of the last write and verification tell. */
     private static int readFiles(Fields fields) {
         if (fields.has("read_files")) {
             return (int) fields.number("read_files");
@@ -425,7 +417,7 @@ public record CartridgeRecord(
         return State.valueOf(word.toUpperCase(Locale.ROOT));
     }
 
-    /** Adds the one state that an earlier release has stored, and those that this state may have replaced. */
+    /** Adds the one state of a record without {@code error_count}, and those that this state may have replaced. */
     private CartridgeRecord withSingleState(State state) {
         if (state == State.OPEN) {
             return this;

@@ -190,7 +190,7 @@ public final class CartridgeRecords {
         try {
             return CartridgeRecord.decode(storage.get(name));
         } catch (NoSuchFileException | IllegalArgumentException e) {
-            // Earlier releases have left this object empty.
+            // This object may be empty.
             return null;
         }
     }

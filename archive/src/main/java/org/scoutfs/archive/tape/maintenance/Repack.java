@@ -154,10 +154,7 @@ public final class Repack {
         }
     }
 
-    /**
-     * Throws if a retired cartridge has needed copies. Earlier releases have retired cartridges that they had never
-     * read.
-     */
+    /** Throws if a retired cartridge has needed copies. A store may have retired ones that were never read. */
     private void requireRightlyRetired(String barcode) throws IOException {
         if (data.cartridges().wasRetiredUnread(barcode)
                 && NamedCopies.count(

@@ -153,7 +153,7 @@ public final class WarmPlace {
 
     /**
      * Returns the cartridges that may have been written after the latest state, which may be much older than the copy
-     * that holds it. Cartridge records from older versions of ScoutFS have no times, so all of those count.
+     * that holds it. All cartridges whose records have no times count.
      */
     private static List<String> recent(List<CartridgeRecord> listed, @Nullable CatalogState latest) {
         boolean timed = listed.stream().anyMatch(record -> record.writtenSeconds() > 0)

@@ -76,7 +76,7 @@ public record LibraryReport(
      *
      * @param free the number of empty cartridges in the library; without a robot, of all empty cartridges
      * @param suspect the barcodes of suspect and disabled cartridges, and of those whose records are damaged
-     * @param onlyDisabled those of {@code suspect} that are disabled and sound. Earlier releases do not tell them apart
+     * @param onlyDisabled those of {@code suspect} that are disabled and sound
      * @param lost the barcodes of the cartridges that were declared lost and that no repack has emptied yet
      * @param unseen the barcodes of the cartridges that a rebuild has not read
      */

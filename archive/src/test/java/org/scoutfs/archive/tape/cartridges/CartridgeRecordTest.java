@@ -12,13 +12,13 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Label;
 
-/** The states of a cartridge survive in its stored record, also between this release and earlier ones. */
+/** The states of a cartridge survive in its stored record. */
 class CartridgeRecordTest {
     private static final CartridgeRecord EMPTY =
             CartridgeRecord.of(new Label("store", "A0", 1, 4096, new WallTime(1, 0)));
 
     @Test
-    void eachCombinationIsKeptAndIsSafeForAnEarlierRelease() {
+    void eachCombinationIsKept() {
         List<State> states = List.of(State.FULL, State.SUSPECT, State.DISABLED, State.UNSEEN, State.LOST);
         for (int bits = 0; bits < 1 << states.size(); bits++) {
             CartridgeRecord record = EMPTY;
@@ -29,13 +29,6 @@ class CartridgeRecordTest {
                     .containsExactly(record);
             assertThat(record.unseen().states())
                     .isEqualTo(record.with(State.UNSEEN).states());
-
-            Fields fields = Fields.decode(record.encode());
-            String state = fields.text("state");
-            boolean trustedEarlier =
-                    state.matches("open|full") || (state.equals("unseen") && fields.number("errors") == 0);
-            assertThat(trustedEarlier).as("%s", record).isEqualTo(record.isTrusted());
-            assertThat(state.equals("unseen")).as("%s", record).isEqualTo(record.is(State.UNSEEN));
         }
     }
 
@@ -52,7 +45,7 @@ class CartridgeRecordTest {
         "lost,0,0,lost unseen",
         "suspect,0,0,unseen suspect"
     })
-    void anEarlierRecordGetsTheStatesThatItsOneMayHide(String state, int lastFile, int errors, String expected) {
+    void aRecordWithASingleStateGetsTheStatesThatItMayHide(String state, int lastFile, int errors, String expected) {
         Fields fields = new Fields();
         new String(EMPTY.encode(), UTF_8)
                 .lines()

@@ -66,7 +66,7 @@ class UnreadCartridgeTest {
         site.archive();
     }
 
-    /** Leaves A0 as an earlier release has retired it, and puts it into the library. */
+    /** Leaves A0 retired without having been read, and puts it into the library. */
     private void retireUnread() throws Exception {
         rebuildWithout("A0");
         jobs.store()

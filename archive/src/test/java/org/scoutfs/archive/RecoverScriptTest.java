@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.mount.StoredVolumes;
 import org.scoutfs.testing.Needs;
 
-/** Runs the cases of {@code recover_test.py}, on stores that earlier releases wrote. */
+/** Runs the cases of {@code recover_test.py}, on stored test data. */
 @Tag("slow")
 class RecoverScriptTest {
     @Test

@@ -15,7 +15,6 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.roster.AgentEntry;
 import org.scoutfs.archive.roster.Membership;
 import org.scoutfs.archive.roster.Role;
-import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.storage.ProcessIdentity;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -97,7 +96,7 @@ final class RosterWork {
         threads.wake();
     }
 
-    private AgentEntry.Abilities abilities(Roster others) {
+    private AgentEntry.Abilities abilities() {
         SortedMap<Long, StoreView> views = new TreeMap<>();
         SortedMap<Role, Integer> ranks = new TreeMap<>();
         context.stores().missing().stream()
@@ -115,7 +114,7 @@ final class RosterWork {
                                 : view.access().reaches() ? 1 : 0);
             }
         });
-        if (mayRelease && !isLedByStranger(views, others)) {
+        if (mayRelease) {
             ranks.put(
                     Role.RELEASE,
                     1
@@ -124,19 +123,6 @@ final class RosterWork {
                                     .count());
         }
         return new AgentEntry.Abilities(views, ranks);
-    }
-
-    /**
-     * Whether a process outside the roster has the lock of the first store that answers. An agent of an earlier release
-     * then takes itself for the one that releases.
-     */
-    private static boolean isLedByStranger(SortedMap<Long, StoreView> views, Roster others) {
-        return views.entrySet().stream()
-                .filter(view -> view.getValue().access().reaches())
-                .limit(1)
-                .flatMap(first -> Stream.concat(
-                        Stream.of(first.getValue()), others.agents().stream().map(agent -> agent.view(first.getKey()))))
-                .anyMatch(view -> view != null && view.lockedOut());
     }
 
     void start() {

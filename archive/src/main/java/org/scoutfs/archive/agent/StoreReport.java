@@ -24,10 +24,7 @@ import org.scoutfs.host.HostClock;
  * time.
  */
 final class StoreReport {
-    /**
-     * The interval at which an unchanged status is written again. Older versions of ScoutFS ignore a status that is
-     * five minutes old.
-     */
+    /** The interval at which an unchanged status is written again. */
     private static final long UNCHANGED_NANOS = TimeUnit.MINUTES.toNanos(4);
 
     private final Volume volume;

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.LockOwner;
 import org.scoutfs.archive.volume.Volume;
@@ -48,7 +48,7 @@ public final class Membership {
     private final Volume volume;
     private final HostClock clock;
     private final AgentEntry.Identity who;
-    private final Function<Roster, AgentEntry.Abilities> abilities;
+    private final Supplier<AgentEntry.Abilities> abilities;
     private final Consumer<String> log;
     private final ReentrantLock lock = new ReentrantLock();
     private final RoleChoice choice = new RoleChoice();
@@ -89,12 +89,12 @@ public final class Membership {
         }
     }
 
-    /** @param abilities is given the other agents, and returns what this one can do now */
+    /** @param abilities returns what this agent can do now */
     public Membership(
             Volume volume,
             HostClock clock,
             AgentEntry.Identity who,
-            Function<Roster, AgentEntry.Abilities> abilities,
+            Supplier<AgentEntry.Abilities> abilities,
             Consumer<String> log) {
         this.volume = volume;
         this.clock = clock;
@@ -147,7 +147,7 @@ public final class Membership {
         AgentEntry own = all.agents().stream().filter(this::isThis).findAny().orElse(null);
         boolean met = !seen.containsAll(numbers(withoutThis(all)));
         others = removeDead(withoutThis(all), met);
-        AgentEntry.Abilities can = abilities.apply(others);
+        AgentEntry.Abilities can = abilities.get();
         // An agent that was removed has lost its roles, whether or not another has taken them.
         AgentEntry self = new AgentEntry(who, can, own == null ? new TreeSet<>() : own.claims(), serial);
         SortedSet<Role> claims = choice.claims(self, own == null ? Set.of() : tenures.keySet(), others, start);

@@ -15,8 +15,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Marks;
 
 /**
- * The agents of a volume and the stamps of its stores, at one moment. Agents of releases without a roster are not in
- * it.
+ * The agents of a volume and the stamps of its stores, at one moment.
  *
  * @param agents in the order of their numbers
  * @param stamps by the id of the store

@@ -30,10 +30,7 @@ public final class Leases {
     /** A holder that could not renew its lock for this long treats it as lost, shortly before others may take it. */
     static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(58);
 
-    /**
-     * How long a lock must stay unchanged before its holder counts as dead. It must be the same in all versions of
-     * ScoutFS, because their agents may share a store.
-     */
+    /** How long a lock must stay unchanged before its holder counts as dead. */
     static final long DEAD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -16,12 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The file of a process on this host is removed as soon as that process has ended, and never before.
  *   <li>Any other file is removed when it has not changed for an hour, by the clock of the store. Its writer is on
- *       another host, in another process namespace, or an older version of ScoutFS. If that writer is still running,
- *       its write fails.
+ *       another host, or in another process namespace. If that writer is still running, its write fails.
  * </ul>
- *
- * <p>Older agents immediately remove files whose names begin with the id of the current boot. The leading {@code p}
- * makes them wait for the hour instead.
  */
 public final class Leftovers {
     public static final long OTHERS_SECONDS = 3600;

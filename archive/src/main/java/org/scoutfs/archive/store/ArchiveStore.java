@@ -594,11 +594,6 @@ public final class ArchiveStore implements AutoCloseable {
         updateHeader(now -> now.withReader(now.fsid()).withOwner(fsid));
     }
 
-    /** Allows another volume to stage files from this store. */
-    public void lendTo(long fsid) throws IOException {
-        updateHeader(now -> now.withReader(fsid));
-    }
-
     /** Whether the given volume may stage files from this store although it does not own it. */
     public boolean allowsReader(long fsid) {
         return header.readers().contains(fsid);
@@ -765,7 +760,8 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Tries to acquire the store's lock for the agent that archives, to keep earlier releases and other volumes out.
+     * Tries to acquire the store's lock for the agent that archives, to keep out what its roster does not show:
+     * commands that use the drives, and the agents of a clone of the volume.
      *
      * @param hasRole is asked before each put and delete
      * @return null if a process outside the volume's roster holds the lock

@@ -50,7 +50,7 @@ record StoreHeader(
 
     static final int MOVABLE = 4;
 
-    /** The most other volumes that may read this store. Most of them are forgotten volumes from test restores. */
+    /** The most other volumes that may read this store. */
     static final int MAX_READERS = 16;
 
     static final String NAME = "store";

@@ -68,7 +68,7 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
         return begins.stream().allMatch(begin -> state < begin == other < begin);
     }
 
-    /** Reads the store's history. Returns null if no agent has archived into the store yet, or only older agents. */
+    /** Reads the store's history. Returns null if it has none. */
     public static @Nullable StoreHistory read(ObjectStorage storage) throws IOException {
         try {
             return parse(storage.get(NAME));

@@ -15,8 +15,7 @@ import org.scoutfs.common.value.PastedText;
  * @param ino the inode number of the entry, unsigned
  * @param again the inodes to retry: they wait, are being copied, or could not be archived
  * @param skipped the range of changes with further files to retry, for which {@code again} had no room; or null
- * @param lead the later changes that are archived too, while older ones are still being worked on; or null. Earlier
- *     releases ignore it, and check these changes again
+ * @param lead the later changes that are archived too, while older ones are still being worked on; or null
  */
 public record StorePosition(
         long seq,

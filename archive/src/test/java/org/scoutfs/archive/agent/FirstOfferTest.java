@@ -23,7 +23,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.SpaceOffer;
 
 /**
- * The offer with which an agent begins. Some tests hold the lock of the first store, as an agent does that has died
+ * The offer with which an agent begins. One test holds the lock of the first store, as an agent does that has died
  * before it could offer room.
  */
 @Tag("slow")
@@ -82,23 +82,6 @@ class FirstOfferTest {
                     .isTrue();
 
             assertThat(marks().read().offer()).isEqualTo(new SpaceOffer(60, 4, progress, false, obstacle));
-        });
-    }
-
-    /** The agent that releases withdraws the offer if it has no watermarks. */
-    @Test
-    void anAgentThatIsLockedOutLeavesAWithdrawnOfferAlone() throws Exception {
-        f.run(() -> {
-            f.add(A);
-            f.change(settings -> settings.with(Setting.HIGH_WATER, 85L).with(Setting.LOW_WATER, 75L));
-            try (ObjectStorage.Held _ = f.store(A).tryLock()) {
-                f.start();
-                assertThat(offerAfter(2)).as("%s", f.v.lines).isNotNull();
-
-                marks().write(null);
-
-                assertThat(offerAfter(60)).isNull();
-            }
         });
     }
 }

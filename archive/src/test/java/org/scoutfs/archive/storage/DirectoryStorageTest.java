@@ -80,10 +80,6 @@ class DirectoryStorageTest extends ObjectStorageContract {
             try {
                 assertThat(command.inputReader().readLine()).isEqualTo("written");
                 Path temporary = directory.resolve(names(agent, "tmp/").getFirst());
-                String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
-                assertThat(temporary.getFileName().toString())
-                        .as("what agents of earlier releases remove at once")
-                        .doesNotStartWith(boot.substring(0, 9));
                 FileTime written = Files.getLastModifiedTime(temporary);
                 Files.setLastModifiedTime(temporary, FileTime.fromMillis(0));
                 assertThat(agent.removeLeftovers()).isZero();
@@ -108,7 +104,7 @@ class DirectoryStorageTest extends ObjectStorageContract {
         }
     }
 
-    /** The second name is of a command of an earlier release on this host, which may still run. */
+    /** The second name does not tell its writer, which may still run. */
     @Test
     void removesWhatAnUnknownProcessHasBegunAfterAnHour() throws IOException {
         String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));

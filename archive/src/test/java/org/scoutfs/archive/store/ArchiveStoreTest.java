@@ -268,15 +268,13 @@ class ArchiveStoreTest {
     }
 
     @Test
-    void isLentToTheLatestDrillsOnly() throws IOException {
-        ArchiveStore agent = open();
-        for (int drill = 1; drill <= StoreHeader.MAX_READERS + 1; drill++) {
-            open().lendTo(drill);
+    void onlyTheLatestFormerOwnersMayRead() throws IOException {
+        for (int owner = 101; owner <= 102 + StoreHeader.MAX_READERS; owner++) {
+            open().giveTo(owner);
         }
-        assertThat(open().allowsReader(1)).isFalse();
-        assertThat(open().allowsReader(2)).isTrue();
-        assertThat(open().allowsReader(StoreHeader.MAX_READERS + 1)).isTrue();
-        assertThat(agent.fsid()).isEqualTo(open().fsid());
+        assertThat(open().allowsReader(101)).isFalse();
+        assertThat(open().allowsReader(102)).isTrue();
+        assertThat(open().allowsReader(101 + StoreHeader.MAX_READERS)).isTrue();
     }
 
     @ParameterizedTest

@@ -167,7 +167,7 @@ class ThinObjectTest {
         CopyLocation location = write(store, lost, 0);
         CopyLocation twin = write(store, lost, 0);
         Files.delete(TestStores.path(store, location));
-        // Earlier releases, and large uploads into buckets, use a free name again.
+        // Large uploads into buckets use a free name again.
         CopyLocation written = write(store, later, 0);
         Files.move(TestStores.path(store, written), TestStores.path(store, location));
         CopyLocation other = new CopyLocation(written.name(), location.in());

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -34,10 +34,10 @@ class PrivateStoreTest {
     private Path dir;
 
     private static void runOnce(AgentFixture agent) throws Exception {
-        AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, false, true, false, 1, 1, 1, 1, 0, 0);
-        assertThat(TestContexts.agent(List.of(agent.store()), options, agent.realTime, agent.log, _ -> agent.volume)
-                        .run())
-                .isTrue();
+        AgentOptions options = new AgentOptions("/mnt", false, true, false, 1, 1, 1, 1, 60_000, true);
+        Agent once = TestContexts.agent(
+                List.of(agent.store()), same -> same, options, agent.realTime, agent.log, _ -> agent.volume);
+        assertThat(once.run()).isTrue();
     }
 
     private static int permissions(Path path) throws IOException {

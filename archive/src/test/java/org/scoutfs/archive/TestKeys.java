@@ -44,7 +44,7 @@ public final class TestKeys {
 
     /** Returns the entry that a volume has after {@code store add} and {@code confirm-key}. */
     public static KnownStore confirmed(ArchiveStore store, String name, String place) {
-        return new KnownStore(store.id(), name, place, KnownStore.State.ACTIVE, true, 0, 0)
+        return new KnownStore(store.id(), name, place, KnownStore.State.ACTIVE, 0, 0)
                 .withKey(new KnownKey(store.publicKey(), !store.publicKey().isEmpty()));
     }
 }

@@ -17,7 +17,7 @@ import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView;
 
 class StoreLoseCommandTest {
-    private static final KnownStore COLD = new KnownStore(1, "cold", "/cold", KnownStore.State.ACTIVE, false, 0, 5);
+    private static final KnownStore COLD = new KnownStore(1, "cold", "/cold", KnownStore.State.ACTIVE, 0, 5);
 
     @Test
     void refusesAStoreThatHangs() {

@@ -42,7 +42,7 @@ class StoreOptionsTest {
     void aDirectoryWithoutAStoreDoesNotHideTheStoreOfThatName() {
         assertThat(Path.of("src")).isDirectory();
         ArchiveSettings settings =
-                ArchiveSettings.NONE.with(new KnownStore(2, "src", "/mnt/cold", KnownStore.State.ACTIVE, false, 0, 0));
+                ArchiveSettings.NONE.with(new KnownStore(2, "src", "/mnt/cold", KnownStore.State.ACTIVE, 0, 0));
 
         StoreOptions names = CommandLine.populateCommand(new Options(), "-s", "src").stores;
 

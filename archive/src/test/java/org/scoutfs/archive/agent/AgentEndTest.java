@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestContexts;
-import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 
@@ -42,8 +41,8 @@ class AgentEndTest {
                 throw new IllegalStateException("a bug");
             }
         };
-        AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, true, false, false, 1, 1, 1000, 1, 0, 0);
-        Agent agent = TestContexts.agent(List.of(f.store()), options, f.realTime, f.log, _ -> f.volume);
+        AgentOptions options = new AgentOptions("/mnt", true, false, false, 1, 1, 1000, 1, 60_000, true);
+        Agent agent = TestContexts.agent(List.of(f.store()), same -> same, options, f.realTime, f.log, _ -> f.volume);
         assertThatThrownBy(agent::run)
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("its thread archive-stage-", "has died", "a bug");

@@ -13,7 +13,7 @@ class ArchiveSettingsTest {
 
     /** Gives a store a state, by way of the stored form, and returns whether the volume is warned then. */
     private boolean set(long id, State state, long seconds) {
-        KnownStore store = new KnownStore(id, "s" + id, "/s" + id, state, false, 0, seconds);
+        KnownStore store = new KnownStore(id, "s" + id, "/s" + id, state, 0, seconds);
         ArchiveSettings next = settings.with(store);
         // The volume is in use from the second 10 on.
         settings = ArchiveSettings.ofObject((state == State.RETIRING ? next.withReplaced(store, 10) : next).encode());

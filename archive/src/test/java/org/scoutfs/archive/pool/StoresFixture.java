@@ -87,7 +87,7 @@ public final class StoresFixture implements AutoCloseable {
     }
 
     public void set(long id, KnownStore.State state) throws FsException {
-        change(settings -> settings.with(new KnownStore(id, "s" + id, path(id).toString(), state, false, 0, 0)));
+        change(settings -> settings.with(new KnownStore(id, "s" + id, path(id).toString(), state, 0, 0)));
     }
 
     public void add(long... ids) throws FsException {

@@ -108,7 +108,7 @@ class LateProcessTest {
     }
 
     private void setState(KnownStore.State state) throws FsException {
-        change(settings -> settings.with(new KnownStore(f.store.id(), "one", f.store.location(), state, false, 0, 0)));
+        change(settings -> settings.with(new KnownStore(f.store.id(), "one", f.store.location(), state, 0, 0)));
     }
 
     @ParameterizedTest

@@ -432,7 +432,7 @@ class RetirementTest {
             v.awaitCopies(v.create("/old", 100), A);
             f.awaitState(A);
             f.change(now -> now.with(
-                    new KnownStore(B, "next", f.path(B).toString(), KnownStore.State.ACTIVE, false, 0, v.now())));
+                    new KnownStore(B, "next", f.path(B).toString(), KnownStore.State.ACTIVE, 0, v.now())));
             v.pause(10);
             v.awaitCopies(v.create("/new", 100), A, B);
             f.awaitState(A);

@@ -46,9 +46,8 @@ public final class RestoreStores {
             ArchiveSettings found = newestOfOthers(named.opened(), places.keySet(), newest, remarks);
             if (found.equals(newest)) {
                 newest.stores().stream()
-                        .filter(store -> places.containsKey(store.id())
-                                && store.state().isEnded()
-                                && !store.state().isUsable())
+                        .filter(store ->
+                                places.containsKey(store.id()) && !store.state().isUsable())
                         .forEach(store -> remarks.accept("the store " + store.shown() + " was "
                                 + store.state().word()
                                 + "; it is read because you have named it, but it gets no new copies"
@@ -94,11 +93,11 @@ public final class RestoreStores {
         for (KnownStore known : found.stores()) {
             boolean isNamed = places.containsKey(known.id()) || missing.stream().anyMatch(known::isCalled);
             if (only && !isNamed && known.state().isUsable()) {
-                settings = settings.with(known.withState(KnownStore.State.OMITTED, nowSeconds));
+                settings = settings.with(known.withState(KnownStore.State.LOST, nowSeconds));
             }
         }
         for (Map.Entry<Long, String> store : places.entrySet()) {
-            settings = settings.learn(store.getKey(), store.getValue(), nowSeconds);
+            settings = settings.withKnown(store.getKey(), store.getValue(), nowSeconds);
             KnownStore known =
                     Objects.requireNonNull(settings.store(store.getKey())).withPlace(store.getValue());
             // Files may get their contents from a retired or lost store that was named, so it has to stay readable.

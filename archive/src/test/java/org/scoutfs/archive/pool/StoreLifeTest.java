@@ -255,7 +255,7 @@ class StoreLifeTest {
             v.await("the mark", () -> Exclusion.isMarked(v.facts(file), B));
             assertThat(damaged(B)).isZero();
 
-            f.set(A, KnownStore.State.OMITTED);
+            f.set(A, KnownStore.State.LOST);
 
             assertThat(damaged(B)).isOne();
         });

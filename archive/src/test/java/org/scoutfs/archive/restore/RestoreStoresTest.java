@@ -43,7 +43,7 @@ class RestoreStoresTest {
     }
 
     private KnownStore store(long id, State state) {
-        return new KnownStore(id, "s" + id, path(id).toString(), state, false, 0, 0);
+        return new KnownStore(id, "s" + id, path(id).toString(), state, 0, 0);
     }
 
     private void change(ArchiveSettings.Change change, long... reached) throws Exception {

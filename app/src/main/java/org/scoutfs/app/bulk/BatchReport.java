@@ -9,13 +9,13 @@ import org.scoutfs.bulk.BulkEntry.Kind;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.Row;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 
 /**
@@ -134,7 +134,7 @@ final class BatchReport implements Row {
         for (long at = 0, i = 0; at < entries.byteSize(); at += BulkEntry.bytesAt(entries, at), i += Outcome.BYTES) {
             BulkEntry entry = BulkEntry.read(entries, at);
             int outcome = Le.i32(outcomes, i);
-            String path = way.element() + ByteText.decode(entry.name());
+            String path = way.element() + NameText.decode(entry.name());
             if (entry.kind() == Kind.ENTER) {
                 way.push(path + "/");
             } else if (entry.kind() == Kind.LEAVE) {

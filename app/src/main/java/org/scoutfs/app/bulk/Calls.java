@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.common.ioctl.IoctlFile;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.libc.CFunction;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.libc.Platform;
 
@@ -133,7 +133,7 @@ final class Calls implements AutoCloseable {
     int openDirectory(int dir, byte[] path) throws FsException {
         int fd = open(dir, path, OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY, 0);
         try {
-            syncAtEnd(fd, ByteText.decode(path));
+            syncAtEnd(fd, NameText.decode(path));
             return fd;
         } catch (FsException e) {
             close(fd);
@@ -169,10 +169,10 @@ final class Calls implements AutoCloseable {
     /** As {@link #pin(int, byte[])}, of a path with slashes. No symbolic link on the way is followed. */
     int pinBelow(int top, byte[] path) throws FsException {
         int fd = pin(top, new byte[] {'.'});
-        for (String step : ByteText.decode(path).split("/", -1)) {
+        for (String step : NameText.decode(path).split("/", -1)) {
             int dir = fd;
             try {
-                fd = pin(dir, ByteText.encode(step));
+                fd = pin(dir, NameText.encode(step));
             } finally {
                 close(dir);
             }
@@ -182,7 +182,7 @@ final class Calls implements AutoCloseable {
 
     /** For calls that take no descriptor with O_PATH. It leads to the inode itself, also if that is a symbolic link. */
     private long pathOf(int fd) throws FsException {
-        return text(other, ByteText.encode("/proc/self/fd/" + fd));
+        return text(other, NameText.encode("/proc/self/fd/" + fd));
     }
 
     /** Some file systems report only now that a write has failed. */

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.common.command.DashArgument;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.common.progress.WaitLine;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
@@ -81,7 +80,7 @@ public final class CopyCommand extends BulkCommand {
         try (Target target = Target.open(end, verify, this);
                 Calls calls = new Calls();
                 SlowReads reads = new SlowReads(this::notice)) {
-            Calls.Found into = calls.stat(Calls.HERE, ByteText.encode(end + "/"));
+            Calls.Found into = calls.stat(Calls.HERE, NameText.encode(end + "/"));
             if (offline != OfflineFiles.Rule.SKIP) {
                 survey(new OfflineSurvey(calls, into, this), sources);
             }
@@ -128,7 +127,7 @@ public final class CopyCommand extends BulkCommand {
                 source.copy(name(path));
             }
         } else {
-            local.copy(ByteText.encode(path), name(path));
+            local.copy(NameText.encode(path), name(path));
         }
     }
 
@@ -180,6 +179,6 @@ public final class CopyCommand extends BulkCommand {
     private static byte[] name(String path) throws IOException {
         Path given = NameText.path(path);
         Path name = endsInDots(given) ? given.toRealPath().getFileName() : given.getFileName();
-        return ByteText.encode(name == null ? "root" : NameText.of(name));
+        return NameText.encode(name == null ? "root" : NameText.of(name));
     }
 }

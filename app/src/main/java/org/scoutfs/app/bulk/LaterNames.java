@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.scoutfs.archive.catalog.SortedLines;
 import org.scoutfs.common.command.Advice;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
@@ -42,15 +41,15 @@ final class LaterNames implements AutoCloseable {
         this.notes = notes;
         String path = mode.aside();
         try {
-            this.aside = path == null ? -1 : calls.openDirectory(Calls.HERE, ByteText.encode(path + "/"));
+            this.aside = path == null ? -1 : calls.openDirectory(Calls.HERE, NameText.encode(path + "/"));
         } catch (FsException e) {
             throw new FsException(
                     e.errno(),
                     "cannot open the directory '" + path + "': " + e.errno().text(),
                     e);
         }
-        for (String up = "."; aside >= 0 && !isOnTheWay(calls.stat(aside, ByteText.encode(up))); up += "/..") {
-            wayAside.add(calls.stat(aside, ByteText.encode(up)));
+        for (String up = "."; aside >= 0 && !isOnTheWay(calls.stat(aside, NameText.encode(up))); up += "/..") {
+            wayAside.add(calls.stat(aside, NameText.encode(up)));
         }
         if (aside >= 0
                 && (wayAside.getFirst().device() != calls.stat(top).device()
@@ -72,11 +71,11 @@ final class LaterNames implements AutoCloseable {
         if (path == null) {
             return;
         }
-        Path tree = NameText.path(into).toRealPath().resolve(NameText.path(ByteText.decode(name)));
+        Path tree = NameText.path(into).toRealPath().resolve(NameText.path(NameText.decode(name)));
         Path real = NameText.path(path).toRealPath();
         long at = real.startsWith(tree) ? ino : 0;
         for (int i = tree.getNameCount(); at != 0 && i < real.getNameCount(); i++) {
-            at = child(files, at, ByteText.encode(NameText.of(real.getName(i))));
+            at = child(files, at, NameText.encode(NameText.of(real.getName(i))));
         }
         if (at != 0) {
             throw new FsException(
@@ -131,7 +130,7 @@ final class LaterNames implements AutoCloseable {
                         }
                     } catch (FsException e) {
                         report.failed(
-                                into + "/" + path + ByteText.decode(entry.name()),
+                                into + "/" + path + NameText.decode(entry.name()),
                                 e.errno(),
                                 "it came later, and stays"
                                         + (e.errno() == Errno.EEXIST ? "; give --move-later a new directory" : ""));
@@ -156,7 +155,7 @@ final class LaterNames implements AutoCloseable {
                 Calls.close(to);
             }
         }
-        notes.accept(aside >= 0 ? NameNote.MOVED : NameNote.LATER, into + "/" + path + ByteText.decode(name));
+        notes.accept(aside >= 0 ? NameNote.MOVED : NameNote.LATER, into + "/" + path + NameText.decode(name));
     }
 
     /** They are private, because the directories that a name leaves may have protected it. */
@@ -165,8 +164,8 @@ final class LaterNames implements AutoCloseable {
         for (String step : (path + ".").split("/", -1)) {
             int parent = fd;
             try {
-                boolean _ = calls.mkdirIfFree(parent, ByteText.encode(step), 0700);
-                fd = calls.openDirectory(parent, ByteText.encode(step));
+                boolean _ = calls.mkdirIfFree(parent, NameText.encode(step), 0700);
+                fd = calls.openDirectory(parent, NameText.encode(step));
             } finally {
                 Calls.close(parent);
             }

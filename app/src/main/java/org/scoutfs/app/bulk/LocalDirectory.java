@@ -12,10 +12,10 @@ import org.scoutfs.bulk.BulkEntry.Kind;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.libc.PageMemory;
 
@@ -50,7 +50,7 @@ final class LocalDirectory implements BatchRunner {
     private final Deque<String> names = new ArrayDeque<>();
 
     LocalDirectory(String path) throws FsException {
-        this.top = calls.openDirectory(Calls.HERE, ByteText.encode(path + "/"));
+        this.top = calls.openDirectory(Calls.HERE, NameText.encode(path + "/"));
     }
 
     @Override
@@ -93,7 +93,7 @@ final class LocalDirectory implements BatchRunner {
         } finally {
             if (entry.kind() == Kind.ENTER) {
                 way.push(entered);
-                names.addLast(ByteText.decode(entry.name()));
+                names.addLast(NameText.decode(entry.name()));
             }
         }
     }
@@ -138,7 +138,7 @@ final class LocalDirectory implements BatchRunner {
     }
 
     private String path(BulkEntry entry) {
-        return String.join("/", names) + "/" + ByteText.decode(entry.name());
+        return String.join("/", names) + "/" + NameText.decode(entry.name());
     }
 
     /** The first piece is empty and makes the file. After a piece that fails the rest is left out. */

@@ -11,7 +11,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.common.system.DepthFirstWalk;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
@@ -42,7 +41,7 @@ final class LocalSource implements AutoCloseable {
         String text() {
             Deque<String> names = new ArrayDeque<>();
             for (Place at = this; at != null; at = at.above) {
-                String own = ByteText.decode(at.name);
+                String own = NameText.decode(at.name);
                 names.push(names.isEmpty() || own.endsWith("/") ? own : own + "/");
             }
             return String.join("", names);
@@ -67,7 +66,7 @@ final class LocalSource implements AutoCloseable {
 
     /** Copies everything in a directory. */
     void copyAll(Path directory) throws FsException {
-        Place place = new Place(Calls.HERE, null, ByteText.encode(NameText.of(directory)));
+        Place place = new Place(Calls.HERE, null, NameText.encode(NameText.of(directory)));
         walk.enter(new Directory(place, task.calls().openDirectory(place.dir, place.name), true, null));
         walk.run();
     }
@@ -172,7 +171,7 @@ final class LocalSource implements AutoCloseable {
                 List<Calls.Name> names = task.calls().names(fd);
                 List<Seen> seen = new ArrayList<>();
                 for (Calls.Name each : names) {
-                    String name = ByteText.decode(each.name());
+                    String name = NameText.decode(each.name());
                     if (!name.equals(".") && !name.equals("..")) {
                         // in a new directory nothing is compared
                         stat(new Place(fd, place, each.name()), each.name(), exists ? 0 : each.type(), seen);

@@ -13,7 +13,6 @@ import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.mounts.LocalMounts;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -46,9 +45,9 @@ final class OfflineSurvey {
     void add(String source) {
         int fd = -1;
         try {
-            FileStat stat = calls.stat(Calls.HERE, ByteText.encode(source)).stat();
+            FileStat stat = calls.stat(Calls.HERE, NameText.encode(source)).stat();
             if (stat.isRegular()) {
-                fd = calls.open(Calls.HERE, ByteText.encode(source), OpenFlags.O_RDONLY, 0);
+                fd = calls.open(Calls.HERE, NameText.encode(source), OpenFlags.O_RDONLY, 0);
                 count(calls.statOffline(fd), sum(source));
             } else if (stat.isDirectory()) {
                 directory(source);
@@ -81,7 +80,7 @@ final class OfflineSurvey {
 
     private void tree(String path) throws IOException {
         try (VolumeDirectory tree = new VolumeDirectory(path)) {
-            Calls.Found top = calls.stat(Calls.HERE, ByteText.encode(path + "/"));
+            Calls.Found top = calls.stat(Calls.HERE, NameText.encode(path + "/"));
             OfflineFiles.Sum sum = sum(path);
             skipped = top.isSame(end) ? 1 : 0;
             tree.walk(BulkOrder.SURVEY, NO_NAME, report, answer -> {

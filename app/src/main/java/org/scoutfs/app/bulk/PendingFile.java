@@ -6,9 +6,9 @@ import java.lang.foreign.ValueLayout;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
 /**
@@ -30,7 +30,7 @@ final class PendingFile implements AutoCloseable {
     }
 
     private static byte[] temporaryName() {
-        return ByteText.encode(".scoutfs-" + UUID.randomUUID());
+        return NameText.encode(".scoutfs-" + UUID.randomUUID());
     }
 
     /** For its attributes, once it is made. */

@@ -12,7 +12,6 @@ import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.WalkReply;
 import org.scoutfs.common.command.Failures;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.Row;
 import org.scoutfs.common.value.ByteSizes;
@@ -155,10 +154,10 @@ public final class RemoveCommand extends BulkCommand {
         }
         Removed removed = new Removed(given);
         String above = NameText.of(parent);
-        opened.open(above).walk(BulkOrder.REMOVE, ByteText.encode(NameText.of(path.getFileName())), this, answer -> {
+        opened.open(above).walk(BulkOrder.REMOVE, NameText.encode(NameText.of(path.getFileName())), this, answer -> {
             for (BulkEntry entry : answer.entries()) {
-                String where = ByteText.decode(entry.data().toArray(ValueLayout.JAVA_BYTE));
-                failed(above + "/" + where + ByteText.decode(entry.name()), Errno.of(entry.errno()), "");
+                String where = NameText.decode(entry.data().toArray(ValueLayout.JAVA_BYTE));
+                failed(above + "/" + where + NameText.decode(entry.name()), Errno.of(entry.errno()), "");
             }
             removed.add(answer);
             done(answer.files() + answer.directories());

@@ -14,13 +14,13 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.common.system.DepthFirstWalk;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.mount.MountCalls;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.PageMemory;
 
 /**
@@ -52,7 +52,7 @@ final class RestoredTree implements AutoCloseable {
             long ino,
             @Nullable FileStat restored) {
         String pathOf(byte[] name) {
-            return path + ByteText.decode(name);
+            return path + NameText.decode(name);
         }
     }
 
@@ -101,7 +101,7 @@ final class RestoredTree implements AutoCloseable {
         this.notes = notes;
         this.cold = cold;
         try {
-            this.top = calls.openDirectory(Calls.HERE, ByteText.encode(into + "/"));
+            this.top = calls.openDirectory(Calls.HERE, NameText.encode(into + "/"));
         } catch (FsException e) {
             throw new FsException(
                     e.errno(),
@@ -178,7 +178,7 @@ final class RestoredTree implements AutoCloseable {
         if (inode == null) {
             throw new FsException(Errno.ENOENT, "the catalog does not know it");
         }
-        if (ByteText.decode(name).matches("(?s)\\.{0,2}|.*[/\\x00].*")) {
+        if (NameText.decode(name).matches("(?s)\\.{0,2}|.*[/\\x00].*")) {
             throw new FsException(Errno.EINVAL, "the catalog has a name that no file can have");
         }
         Item item = Item.bare(name, inode.stat(), DEVICE).withXattrs(KeptXattrs.of(inode.xattrs()));
@@ -215,7 +215,7 @@ final class RestoredTree implements AutoCloseable {
 
     /** In a directory that may have been closed, and have got its time and permissions. */
     private void restoreLater(Directory was, byte[] name, long ino) throws FsException, IOException {
-        int fd = calls.pinBelow(top, ByteText.encode(was.path + "."));
+        int fd = calls.pinBelow(top, NameText.encode(was.path + "."));
         try {
             if (calls.stat(fd).stat().ino() != was.ino) {
                 throw new IOException("its directory was replaced meanwhile; repeat the command");
@@ -388,7 +388,7 @@ final class RestoredTree implements AutoCloseable {
         }
         made.add(item.stat(), difference == null);
         if (copy == null) {
-            links.remember(item, () -> ByteText.encode(dir.pathOf(item.name())), 0);
+            links.remember(item, () -> NameText.encode(dir.pathOf(item.name())), 0);
         }
     }
 
@@ -527,7 +527,7 @@ final class RestoredTree implements AutoCloseable {
                 FileStat first = calls.stat(file.descriptor()).stat();
                 if (!attributes.isCopy(file.descriptor(), first, item.stat(), item.data())
                         || !attributes.match(first, item.stat())) {
-                    throw new IOException("its other name '" + ByteText.decode(copy.path())
+                    throw new IOException("its other name '" + NameText.decode(copy.path())
                             + "' was changed meanwhile; repeat the command");
                 }
             }

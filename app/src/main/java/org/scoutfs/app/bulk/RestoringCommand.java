@@ -3,7 +3,6 @@ package org.scoutfs.app.bulk;
 import java.io.IOException;
 import java.util.Locale;
 import org.scoutfs.bulk.BulkOrder;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.common.output.Row;
@@ -11,6 +10,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 
 /**
@@ -47,7 +47,7 @@ public abstract class RestoringCommand extends BulkCommand {
 
     final void restore(EarlierFiles files, long ino, String into, byte[] name, RestoreMode mode, HostClock clock)
             throws FsException {
-        String path = name.length == 0 ? into : into + "/" + ByteText.decode(name);
+        String path = name.length == 0 ? into : into + "/" + NameText.decode(name);
         long keptBefore = kept;
         long failedBefore = failures();
         BatchReport made = new BatchReport(path, BulkOrder.WRITE, this);

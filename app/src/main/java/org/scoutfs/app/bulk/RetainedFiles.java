@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.common.ioctl.IoctlFile;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.vfs.ArchiveFiles;
 
@@ -52,7 +52,7 @@ final class RetainedFiles {
 
     private void retain(long ino, String path) {
         try {
-            int fd = calls.pinBelow(top, ByteText.encode(path));
+            int fd = calls.pinBelow(top, NameText.encode(path));
             try {
                 FileStat there = calls.stat(fd).stat();
                 if (there.ino() != ino || !there.isRegular()) {

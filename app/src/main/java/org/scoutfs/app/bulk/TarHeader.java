@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.libc.NameText;
 
 /**
  * One entry of a tar archive: the block of POSIX.1-1988 with what pax records and GNU's long names say besides.
@@ -25,7 +25,7 @@ import org.scoutfs.fs.Modes;
  * <p>Offsets in the block: name 0 (100 bytes), mode 100, uid 108, gid 116, size 124 (12), mtime 136 (12), checksum 148,
  * type 156, link 157 (100), "ustar" 257, major 329, minor 337, prefix 345 (155).
  *
- * @param path as {@link ByteText} has it, as {@code link}
+ * @param path as {@link NameText} has it, as {@code link}
  * @param type as it stands in the block; {@link #SPARSE} for all kinds of sparse files
  */
 record TarHeader(String path, char type, String link, FileStat stat, List<Xattr> xattrs) {
@@ -137,8 +137,8 @@ record TarHeader(String path, char type, String link, FileStat stat, List<Xattr>
                 .map(record -> new Xattr(bytes(record.getKey().substring(XATTR.length())), bytes(record.getValue())))
                 .toList();
         boolean sparse = extra.keySet().stream().anyMatch(key -> key.startsWith("GNU.sparse."));
-        String link = ByteText.decode(bytes(extra.getOrDefault("linkpath", text(block, 157, 100))));
-        return new TarHeader(ByteText.decode(bytes(path)), sparse ? SPARSE : type, link, stat, KeptXattrs.of(xattrs));
+        String link = NameText.decode(bytes(extra.getOrDefault("linkpath", text(block, 157, 100))));
+        return new TarHeader(NameText.decode(bytes(path)), sparse ? SPARSE : type, link, stat, KeptXattrs.of(xattrs));
     }
 
     private static String name(byte[] block) {

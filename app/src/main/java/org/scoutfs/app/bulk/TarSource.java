@@ -15,11 +15,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.libc.NameText;
 
 /**
  * An archive, read once from its start to its end. Names are below the target whatever they say: a slash at the start
@@ -78,7 +78,7 @@ final class TarSource {
                 go(names, header);
             } else if (!names.isEmpty()) {
                 go(names.subList(0, names.size() - 1), null);
-                put(ByteText.encode(names.getLast()), header, contents);
+                put(NameText.encode(names.getLast()), header, contents);
             }
         } catch (FsException e) {
             task.report().failed(text, e);
@@ -101,9 +101,9 @@ final class TarSource {
             if (existing.isEmpty() || existing.contains("..")) {
                 throw new FsException(Errno.EINVAL);
             }
-            task.target().link(name, stat, ByteText.encode(String.join("/", existing)));
+            task.target().link(name, stat, NameText.encode(String.join("/", existing)));
         } else if (stat.isSymlink()) {
-            task.target().put(bare.withData(MemorySegment.ofArray(ByteText.encode(header.link()))));
+            task.target().put(bare.withData(MemorySegment.ofArray(NameText.encode(header.link()))));
         } else if (stat.size() <= SMALL_BYTES) {
             task.target().put(bare.withData(MemorySegment.ofArray(contents.next(stat.size()))));
         } else {
@@ -126,10 +126,10 @@ final class TarSource {
             boolean own = header != null && i == names.size() - 1;
             items.add(own ? null : implied(names.subList(0, i + 1)));
             way.add(names.get(i));
-            task.target().enter(ByteText.encode(names.get(i)));
+            task.target().enter(NameText.encode(names.get(i)));
         }
         if (header != null && !names.isEmpty()) {
-            Item item = Item.bare(ByteText.encode(names.getLast()), header.stat(), 0)
+            Item item = Item.bare(NameText.encode(names.getLast()), header.stat(), 0)
                     .withXattrs(header.xattrs());
             items.set(items.size() - 1, item);
             known.put(names, item);
@@ -146,10 +146,10 @@ final class TarSource {
             return before;
         }
         FileStat self =
-                task.calls().stat(Calls.HERE, ByteText.encode("/proc/self")).stat();
+                task.calls().stat(Calls.HERE, NameText.encode("/proc/self")).stat();
         Timespec now = self.mtime();
         FileStat made = new FileStat(Modes.S_IFDIR | 0755, self.uid(), self.gid(), 0, now, now, 1, 0, 0, 0, 0, 0);
-        Item item = Item.bare(ByteText.encode(names.getLast()), made, 0);
+        Item item = Item.bare(NameText.encode(names.getLast()), made, 0);
         return task.target().compare(List.of(item))[0] == Outcome.MISSING ? item : null;
     }
 

@@ -19,9 +19,9 @@ import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.Xattr;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
+import org.scoutfs.libc.NameText;
 
 /**
  * The directory in which copies are made, by batches. Used by one thread, in the order of a walk: items are made in the
@@ -147,8 +147,8 @@ final class Target implements AutoCloseable {
     /** From the top. */
     private byte[] path(byte[] name) {
         StringBuilder path = new StringBuilder();
-        levels.forEach(level -> path.append(ByteText.decode(level.name)).append('/'));
-        return ByteText.encode(path + ByteText.decode(name));
+        levels.forEach(level -> path.append(NameText.decode(level.name)).append('/'));
+        return NameText.encode(path + NameText.decode(name));
     }
 
     /**
@@ -228,7 +228,7 @@ final class Target implements AutoCloseable {
     private void writeAsPart(Item item, Contents contents, LocalDirectory directory, boolean replaces)
             throws FsException, IOException {
         byte[] start = Arrays.copyOf(item.name(), Math.min(item.name().length, MAX_PART_NAME_BYTES));
-        Item part = item.withName(ByteText.encode("." + ByteText.decode(start) + ".scoutfs-part"));
+        Item part = item.withName(NameText.encode("." + NameText.decode(start) + ".scoutfs-part"));
         flush();
         removeIfThere(part.name());
         long failed = made.failedBatches();

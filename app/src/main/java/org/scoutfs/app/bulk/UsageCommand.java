@@ -8,9 +8,9 @@ import org.scoutfs.app.bulk.UsageRow.By;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -105,7 +105,7 @@ public final class UsageCommand extends BulkCommand {
                 names.removeLast();
             }
             case FAILED -> {
-                String name = entry.name().length == 0 ? "" : "/" + ByteText.decode(entry.name());
+                String name = entry.name().length == 0 ? "" : "/" + NameText.decode(entry.name());
                 failed(path() + name, Errno.of(entry.errno()), "");
             }
             default -> add(entry.stat());
@@ -137,7 +137,7 @@ public final class UsageCommand extends BulkCommand {
     private String path() {
         StringBuilder path = new StringBuilder(directory);
         for (byte[] name : names) {
-            path.append(path.toString().endsWith("/") ? "" : "/").append(ByteText.decode(name));
+            path.append(path.toString().endsWith("/") ? "" : "/").append(NameText.decode(name));
         }
         return path.toString();
     }

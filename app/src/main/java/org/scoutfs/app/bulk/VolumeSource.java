@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.BulkEntry;
 import org.scoutfs.bulk.BulkEntry.Kind;
 import org.scoutfs.bulk.BulkOrder;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
 /**
@@ -32,7 +32,7 @@ final class VolumeSource implements AutoCloseable {
     VolumeSource(CopyTask task, String path) throws FsException {
         this.task = task;
         this.path = path;
-        this.top = task.calls().openDirectory(Calls.HERE, ByteText.encode(path.replaceFirst("(?<=.)/+$", "")));
+        this.top = task.calls().openDirectory(Calls.HERE, NameText.encode(path.replaceFirst("(?<=.)/+$", "")));
         this.tree = new VolumeDirectory(path, top);
         this.found = task.calls().stat(top);
     }
@@ -125,8 +125,8 @@ final class VolumeSource implements AutoCloseable {
 
     private String text(byte[] name) {
         StringBuilder text = new StringBuilder(path);
-        levels.forEach(level -> text.append('/').append(ByteText.decode(level.name())));
-        return name.length == 0 ? text.toString() : text + "/" + ByteText.decode(name);
+        levels.forEach(level -> text.append('/').append(NameText.decode(level.name())));
+        return name.length == 0 ? text.toString() : text + "/" + NameText.decode(name);
     }
 
     @Override

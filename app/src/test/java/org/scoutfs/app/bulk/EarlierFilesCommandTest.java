@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.bulk.FileStat;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
 
 /** {@code archive restore --path} among the files of today. */
@@ -59,7 +59,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
         add(TOP, 040755, 2, 0, null);
         add(TEXT, 0100644, 1, SIZE, null);
         add(LINKED, 0100640, 2, 3, null);
-        add(SYMLINK, 0120777, 1, 4, ByteText.encode("text"));
+        add(SYMLINK, 0120777, 1, 4, NameText.encode("text"));
         add(EMPTY_DIRECTORY, 040750, 2, 0, null);
     }
 
@@ -75,7 +75,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
         List<String> words = new ArrayList<>(List.of(options));
         words.add(into.toString());
         StringWriter text = new StringWriter();
-        int code = new CommandLine(new EarlierFilesCommand(this, ByteText.encode("top"), TOP, new AdjustableClock()))
+        int code = new CommandLine(new EarlierFilesCommand(this, NameText.encode("top"), TOP, new AdjustableClock()))
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
                 .execute(words.toArray(String[]::new));
@@ -245,7 +245,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
         Iterator<String> left = directory == TOP ? names.keySet().iterator() : Collections.emptyIterator();
         return () -> {
             String name = left.hasNext() ? left.next() : null;
-            return name == null ? null : new Name(ByteText.encode(name), names.getOrDefault(name, 0L));
+            return name == null ? null : new Name(NameText.encode(name), names.getOrDefault(name, 0L));
         };
     }
 

@@ -26,10 +26,10 @@ import org.scoutfs.bulk.BulkEntry.Kind;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Outcome;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.libc.NameText;
 
 /** Copies between directories of this machine that are in no volume. */
 class LocalCopyTest implements Report {
@@ -68,7 +68,7 @@ class LocalCopyTest implements Report {
             OfflineFiles left = new OfflineFiles(OfflineFiles.Rule.WAIT, target::compare, target::kept, this);
             Calls.Found nowhere = new Calls.Found(FileStat.NONE, -1);
             try (LocalSource source = new LocalSource(new CopyTask(calls, target, nowhere, left, reads, this))) {
-                source.copy(ByteText.encode(from.toString()), ByteText.encode("copy"));
+                source.copy(NameText.encode(from.toString()), NameText.encode("copy"));
             }
             return target.finish().text("", "to", " copied");
         }
@@ -190,7 +190,7 @@ class LocalCopyTest implements Report {
         Timespec time = new Timespec(1, 0);
         FileStat stat = new FileStat(0100600, 0, 0, 0, time, time, 1, 1L << 30, 0, 0, 0, 0);
         try (Target target = Target.open(to.toString(), false, this)) {
-            Item huge = Item.bare(ByteText.encode("huge"), stat, 0);
+            Item huge = Item.bare(NameText.encode("huge"), stat, 0);
             assertThatThrownBy(() -> target.put(huge.withContents((_, _) -> {
                         throw new IOException("damaged");
                     })))
@@ -208,7 +208,7 @@ class LocalCopyTest implements Report {
     void makesNoHardLinkThroughASymbolicOne() throws Exception {
         Files.createSymbolicLink(to.resolve("way"), from.resolve("a"));
         try (Target target = Target.open(to.toString(), false, this)) {
-            target.link(ByteText.encode("link"), FileStat.NONE, ByteText.encode("way/small"));
+            target.link(NameText.encode("link"), FileStat.NONE, NameText.encode("way/small"));
             target.finish();
         }
         assertThat(to.resolve("link")).doesNotExist();
@@ -225,14 +225,14 @@ class LocalCopyTest implements Report {
 
     @Test
     void leavesAloneWhatTakesTheNameOfAnUnfinishedCopy() throws Exception {
-        byte[] name = ByteText.encode("file");
+        byte[] name = NameText.encode("file");
         FileStat stat = new FileStat(0100666, 0, 0, 0, new Timespec(1, 0), new Timespec(1, 0), 1, 3, 0, 0, 0, 0);
         LocalDirectory directory = new LocalDirectory(to.toString());
         try {
             run(directory, BulkEntry.of(Kind.DATA, name));
             Files.move(to.resolve("file"), to.resolve("moved"));
             Files.createLink(to.resolve("file"), from.resolve("a/small"));
-            MemorySegment data = MemorySegment.ofArray(ByteText.encode("new"));
+            MemorySegment data = MemorySegment.ofArray(NameText.encode("new"));
             run(directory, BulkEntry.of(Kind.DATA, name, FileStat.NONE, List.of(), data));
             run(directory, BulkEntry.of(Kind.SET, name, stat, List.of(), Item.NOTHING));
         } finally {
@@ -247,7 +247,7 @@ class LocalCopyTest implements Report {
     void givesAttributesToTheOpenFileAndNotToALinkInItsPlace() throws Exception {
         Path file = Files.createFile(to.resolve("file"));
         try (Calls calls = new Calls()) {
-            int fd = calls.pin(Calls.HERE, ByteText.encode(file.toString()));
+            int fd = calls.pin(Calls.HERE, NameText.encode(file.toString()));
             FileStat own = calls.stat(fd).stat();
             Files.move(file, to.resolve("moved"));
             Files.createSymbolicLink(file, from.resolve("a/small"));

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.libc.NameText;
 
 class TarHeaderTest {
     /** A block with its checksum, and contents for extended headers. */
@@ -86,7 +86,7 @@ class TarHeaderTest {
             records.write('\n');
         }
         TarHeader header = read(entry('x', "x", records.toByteArray()), entry('0', "short", ""));
-        assertThat(ByteText.encode(header.path())).isEqualTo(odd);
+        assertThat(NameText.encode(header.path())).isEqualTo(odd);
         assertThat(header.xattrs()).hasSize(1);
         assertThat(header.xattrs().getFirst().name()).isEqualTo("user.b".getBytes(StandardCharsets.UTF_8));
         assertThat(header.xattrs().getFirst().value()).isEqualTo(odd);

@@ -24,7 +24,6 @@ import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.common.mounts.MountedDevices;
 import org.scoutfs.common.mounts.Roster;
 import org.scoutfs.common.mounts.VolumeUsage;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.device.Access;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -367,7 +366,7 @@ public final class MountedVolume implements Volume {
     @Override
     public String name(long ino) {
         try {
-            return "/" + ShownText.of(ByteText.decode(root.inoPath(ino, 0, 0).path()));
+            return "/" + ShownText.of(NameText.decode(root.inoPath(ino, 0, 0).path()));
         } catch (FsException e) {
             return "inode " + Long.toUnsignedString(ino);
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.Main;
-import org.scoutfs.common.output.ByteText;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.GoldenVolume;
 import org.scoutfs.mount.GoldenVolume.Row;
 import picocli.CommandLine.Model.CommandSpec;
@@ -87,7 +87,7 @@ class GoldenCommandsIT {
                         TreeMap::new,
                         Collectors.mapping(
                                 row -> row.names().stream()
-                                        .map(ByteText::decode)
+                                        .map(NameText::decode)
                                         .collect(Collectors.joining("/")),
                                 Collectors.toList())));
 

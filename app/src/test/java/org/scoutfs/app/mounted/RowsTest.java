@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
-import org.scoutfs.common.output.ByteText;
 import org.scoutfs.common.output.NamedValues;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries.InoPath;
 import org.scoutfs.vfs.ArchiveQueries.ReferringEntry;
@@ -54,7 +54,7 @@ class RowsTest {
 
         String text = InodeCommands.InoPaths.row(new InoPath(1, 2, name)).text();
 
-        assertThat(ByteText.encode(text)).containsExactly('d', '/', 0xff, 0xc3, 0xa9, 0xc3, '\n');
+        assertThat(NameText.encode(text)).containsExactly('d', '/', 0xff, 0xc3, 0xa9, 0xc3, '\n');
     }
 
     @Test

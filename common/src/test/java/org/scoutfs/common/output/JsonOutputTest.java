@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.libc.NameText;
 
 class JsonOutputTest {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -72,7 +73,7 @@ class JsonOutputTest {
         String clef = "\ud834\udd1e";
 
         assertThat(json(new Fields(to -> {
-                    to.text("name", ByteText.decode(name));
+                    to.text("name", NameText.decode(name));
                     to.text("clef", clef);
                 })))
                 .isEqualTo("{\"name\":\"a\u00e4\\udcff\\\"\\n\\udc80\u007f\",\"clef\":\"" + clef + "\"}\n");

@@ -44,6 +44,7 @@
         <jagged.version>1.0.0</jagged.version>
         <tomlj.version>2.2.0</tomlj.version>
         <awssdk.version>2.59.7</awssdk.version>
+        <commons-io.version>2.22.0</commons-io.version>
         <errorprone.version>2.52.0</errorprone.version>
         <hadoop.version>3.5.0</hadoop.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -186,6 +187,11 @@
                 <groupId>info.picocli</groupId>
                 <artifactId>picocli</artifactId>
                 <version>${picocli.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>commons-io</groupId>
+                <artifactId>commons-io</artifactId>
+                <version>${commons-io.version}</version>
             </dependency>
             <dependency>
                 <groupId>tools.jackson.core</groupId>

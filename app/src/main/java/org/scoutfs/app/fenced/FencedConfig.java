@@ -276,15 +276,6 @@ record FencedConfig(
         }
     }
 
-    /** What in the arguments of the script may not be what was meant, a sentence each. */
-    List<String> remarks() {
-        return arguments.stream()
-                .filter(argument -> !PastedText.remark(argument).isEmpty())
-                .map(argument -> PREFIX + "RUN_ARGS: " + PastedText.remark(argument)
-                        + "; the script gets it as it is, and only plain blanks separate words")
-                .toList();
-    }
-
     /**
      * A bash script as people save and paste it. Only what a script that works does not have is put right: a byte order
      * mark, UTF-16, line ends that are all those of Windows, and no-break spaces around the beginning of an assignment,

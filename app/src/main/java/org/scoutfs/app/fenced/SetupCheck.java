@@ -35,7 +35,6 @@ final class SetupCheck {
 
     static List<Finding> of(FencedConfig config) throws InterruptedException {
         List<Finding> findings = new ArrayList<>();
-        config.remarks().forEach(remark -> findings.add(WARNING.of(remark)));
         if (!config.script().isAbsolute()) {
             findings.add(WARNING.of("SCOUTFS_FENCED_RUN is relative, and the service runs in /: give the whole path"));
         }

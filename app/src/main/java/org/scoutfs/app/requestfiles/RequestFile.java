@@ -73,9 +73,8 @@ final class RequestFile {
                 Thread.sleep(OPEN_LINE_PAUSE);
             }
             List<RequestLines.Call> calls = List.of();
-            Path top = folder.resolve("..").toRealPath();
             try {
-                calls = refusal.isEmpty() ? RequestLines.parse(text, top) : calls;
+                calls = refusal.isEmpty() ? RequestLines.parse(text) : calls;
             } catch (FsException e) {
                 refusal = String.valueOf(e.getMessage());
             }

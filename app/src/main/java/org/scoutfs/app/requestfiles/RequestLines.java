@@ -1,10 +1,11 @@
 package org.scoutfs.app.requestfiles;
 
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.scoutfs.common.value.PastedText;
 import org.scoutfs.error.Errno;
@@ -14,6 +15,9 @@ import org.scoutfs.libc.ShownText;
 /** Turns the text of a request into command lines. It is read as people write it on Windows, too. */
 final class RequestLines {
     private static final int MAX_CALLS = 100;
+
+    /** What Windows puts before a path: a drive letter, or a server and its share. */
+    private static final Pattern SHARE = Pattern.compile("^(?:[A-Za-z]:|\\\\\\\\[^\\\\]+\\\\[^\\\\]+)(?:\\\\|$)");
 
     private static final Map<String, List<String>> COMMANDS = Map.of(
             "state", List.of("state"),
@@ -40,11 +44,8 @@ final class RequestLines {
 
     private RequestLines() {}
 
-    /**
-     * @param top the directory in which paths begin
-     * @throws FsException for the first line that is wrong
-     */
-    static List<Call> parse(String text, Path top) throws FsException {
+    /** @throws FsException for the first line that is wrong */
+    static List<Call> parse(String text) throws FsException {
         if (text.startsWith("{\\rtf")) {
             throw wrong("the request is rich text. Save it as plain text");
         }
@@ -57,7 +58,7 @@ final class RequestLines {
                 continue;
             }
             try {
-                add(calls, line, top);
+                add(calls, line);
             } catch (FsException e) {
                 throw new FsException(Errno.EINVAL, "line " + number + " " + e.getMessage());
             }
@@ -68,9 +69,9 @@ final class RequestLines {
         return calls;
     }
 
-    private static void add(List<Call> calls, String line, Path top) throws FsException {
-        if (line.indexOf(0) >= 0) {
-            throw wrong("is no text. Save the request as UTF-8");
+    private static void add(List<Call> calls, String line) throws FsException {
+        if (line.indexOf(0) >= 0 || !StandardCharsets.UTF_8.newEncoder().canEncode(line)) {
+            throw wrong("is not UTF-8. Save the request as UTF-8");
         }
         String[] words = firstWordAndRest(line);
         String verb = words[0].toLowerCase(Locale.ROOT);
@@ -85,7 +86,7 @@ final class RequestLines {
             }
             command.add("--for=" + words[0]);
         }
-        String path = RequestPaths.read(words[1], top);
+        String path = path(words[1]);
         if (calls.isEmpty() || !calls.getLast().command.equals(command) || verb.equals("deleted")) {
             if (calls.size() == MAX_CALLS) {
                 throw wrong("begins a further group of commands, and " + MAX_CALLS
@@ -94,6 +95,23 @@ final class RequestLines {
             calls.add(new Call(command, new ArrayList<>()));
         }
         calls.getLast().paths.add(path);
+    }
+
+    /** Returns a relative path or one from Windows' "Copy as path" as an argument for a command. */
+    private static String path(String typed) throws FsException {
+        String unquoted = typed.replaceFirst("(?s)^\"(.*)\"$", "$1");
+        if (unquoted.isEmpty()) {
+            throw wrong("needs a path");
+        }
+        String path = SHARE.matcher(unquoted).replaceFirst("").replace('\\', '/');
+        if (path.startsWith("/") || path.contains("://")) {
+            throw wrong("needs a path that begins at the top of the share, such as results/run1");
+        }
+        if (List.of(path.split("/")).contains("..")) {
+            throw wrong("has '..' in its path. Paths begin at the top of the share");
+        }
+        // A command takes a lone hyphen for standard input.
+        return path.isEmpty() ? "." : path.equals("-") ? "./-" : path.replaceFirst("/$", "");
     }
 
     private static String[] firstWordAndRest(String text) {

@@ -1,17 +1,11 @@
 package org.scoutfs.app.usercommands;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-
-import java.io.BufferedReader;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.util.HexFormat;
 import java.util.List;
 import org.scoutfs.common.command.DashArgument;
 import org.scoutfs.common.value.LimitedInput;
@@ -23,7 +17,6 @@ import org.scoutfs.libc.NameText;
 /** Reads the path arguments of a command. The argument {@code -} stands for a list of paths on standard input. */
 public final class PathInput {
     private static final int MAX_PATH_BYTES = 32 << 10;
-    private static final String BYTE_ORDER_MARK = "\ufeff";
 
     private PathInput() {}
 
@@ -65,27 +58,21 @@ public final class PathInput {
     }
 
     private static boolean read(InputStream in, boolean nul, Visitor visitor) throws FsException, IOException {
-        PushbackInputStream bytes = new PushbackInputStream(in, 2);
-        byte[] start = bytes.readNBytes(2);
-        bytes.unread(start);
-        boolean utf16 = !nul && HexFormat.of().formatHex(start).matches("fffe|feff");
-        // ISO 8859-1 gives a character for each byte, so names need not be UTF-8.
-        Reader text = new BufferedReader(new InputStreamReader(bytes, utf16 ? UTF_16 : ISO_8859_1));
-        StringBuilder line = new StringBuilder();
+        InputStream list = new BufferedInputStream(nul ? in : PastedText.utf8(in));
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int next = 0; next >= 0; ) {
-            next = text.read();
+            next = list.read();
             if (next >= 0 && next != (nul ? 0 : '\n')) {
-                requirePath(next, line.length());
-                line.append((char) next);
+                requirePath(next, line.size());
+                line.write(next);
                 continue;
             }
-            String entry =
-                    utf16 ? line.toString() : NameText.decode(line.toString().getBytes(ISO_8859_1));
-            String path = nul ? entry : meantPath(entry);
+            String entry = NameText.decode(line.toByteArray());
+            String path = nul ? entry : pathOfLine(entry);
             if (!path.isEmpty() && !visitor.path(path)) {
                 return false;
             }
-            line.setLength(0);
+            line.reset();
         }
         return true;
     }
@@ -104,20 +91,11 @@ public final class PathInput {
     }
 
     /**
-     * Returns the path that a line means; empty for a line of blanks. A file with exactly that name comes first. Blanks
-     * around a path are dropped only if that finds a file, because the line may name one that was removed.
+     * Returns the path on a line; empty for a line of blanks. A carriage return at the end belongs to the line end,
+     * unless a file has that name, as the {@code Icon} files of macOS do.
      */
-    private static String meantPath(String line) {
-        String stripped = PastedText.strip(line);
-        if (stripped.equals(line) || exists(line)) {
-            return line;
-        }
-        String plain = line.substring(line.startsWith(BYTE_ORDER_MARK) ? 1 : 0);
-        plain = plain.endsWith("\r") ? plain.substring(0, plain.length() - 1) : plain;
-        return exists(plain) || !(stripped.isEmpty() || exists(stripped)) ? plain : stripped;
-    }
-
-    private static boolean exists(String path) {
-        return Files.exists(NameText.path(path), LinkOption.NOFOLLOW_LINKS);
+    private static String pathOfLine(String line) {
+        boolean crlf = line.endsWith("\r") && !Files.exists(NameText.path(line), LinkOption.NOFOLLOW_LINKS);
+        return line.isBlank() ? "" : line.substring(0, line.length() - (crlf ? 1 : 0));
     }
 }

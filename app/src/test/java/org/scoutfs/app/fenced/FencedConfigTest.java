@@ -95,19 +95,13 @@ class FencedConfigTest {
         assertThat(config.script()).isEqualTo(script);
         assertThat(config.arguments()).containsExactly("-i", "/key");
         assertThat(config.delayMs()).isEqualTo(1000);
-        assertThat(config.remarks()).isEmpty();
     }
 
     @Test
-    void whatMayBeMeantStaysAndIsNamed() throws Exception {
+    void whatMayBeMeantStays() throws Exception {
         FencedConfig config = read("SCOUTFS_FENCED_RUN=@script\nSCOUTFS_FENCED_RUN_ARGS='-i\u00a0/key \u2013x a\r'\n");
 
         assertThat(config.arguments()).containsExactly("-i\u00a0/key", "\u2013x", "a\r");
-        assertThat(config.remarks())
-                .satisfiesExactly(
-                        first -> assertThat(first).contains("there is a no-break space (U+00A0) after '-i'"),
-                        second -> assertThat(second).contains("there is an en dash (U+2013) before 'x'"),
-                        third -> assertThat(third).contains("carriage return", "(U+000D) after 'a'"));
     }
 
     /** Text in quotes, and where the file is: neither may change for a file that works. */
@@ -186,9 +180,9 @@ class FencedConfigTest {
 
     private static final Map<String, List<String>> REFUSED = Map.of(
             "SCOUTFS_FENCED_RUN=/no\u00a0script",
-            List.of("is not an executable file", "no-break space (U+00A0) after '/no'"),
+            List.of("is not an executable file", "U+00A0, NO-BREAK SPACE"),
             "SCOUTFS_FENCED_RUN=\u201c@script\u201d",
-            List.of("left double quotation mark (U+201C) before"),
+            List.of("U+201C, LEFT DOUBLE QUOTATION MARK"),
             "SCOUTFS_FENCED_RUN=",
             List.of("SCOUTFS_FENCED_RUN is not set in", "fenced.conf"),
             "if true; then\r\n",

@@ -43,13 +43,13 @@ class PathInputTest {
     }
 
     @Test
-    void blanksAreDroppedUnlessTheyMayBelongToTheName() throws Exception {
+    void everyByteOfANameCounts() throws Exception {
         Files.createFile(dir.resolve("a"));
-        Files.createFile(dir.resolve("b"));
-        Files.createFile(dir.resolve("b "));
-        String list = " \t\r\n @a \r\n@b \r\n@removed \n".replace("@", dir + "/");
+        Files.createFile(dir.resolve("Icon\r"));
+        String list = " \t\r\n@a \r\n@Icon\r\n@caf\udce9\n".replace("@", dir + "/");
 
-        assertThat(read(list.getBytes(UTF_8), false)).containsExactly(dir + "/a", dir + "/b ", dir + "/removed ");
+        assertThat(read(NameText.encode(list), false))
+                .containsExactly(dir + "/a ", dir + "/Icon\r", dir + "/caf\udce9");
     }
 
     @Test

@@ -1,9 +1,19 @@
 package org.scoutfs.common.value;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.ReaderInputStream;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -12,37 +22,35 @@ import org.scoutfs.libc.NameText;
  * out of account; where any character may be meant, as in names, a message tells which one it is.
  */
 public final class PastedText {
-    private static final char BYTE_ORDER_MARK = '\ufeff';
-    private static final int CONTEXT = 24;
+    /** Blanks, dashes and quotes other than those of ASCII. */
+    private static final Pattern LOOK_ALIKE =
+            Pattern.compile("[\\p{Zs}\\p{Pd}\\p{Pi}\\p{Pf}\u201a\u201e\u2212&&[^ -]]");
 
     private PastedText() {}
 
     /**
-     * The text of a file that a person may have saved with any editor; bytes that are no UTF-8 as {@link NameText} has
-     * them.
+     * Returns a text as UTF-8, without its byte order mark. Input without a mark passes unchanged, so names that are no
+     * UTF-8 keep their bytes, and messages spell those out.
      */
+    public static InputStream utf8(InputStream saved) throws IOException {
+        BOMInputStream in = BOMInputStream.builder()
+                .setInputStream(saved)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+        if (!in.hasBOM() || in.hasBOM(ByteOrderMark.UTF_8)) {
+            return in;
+        }
+        Reader text = new InputStreamReader(in, Charset.forName(in.getBOMCharsetName()));
+        return ReaderInputStream.builder().setReader(text).setCharset(UTF_8).get();
+    }
+
+    /** Returns the text of a file by {@link #utf8}, as {@link NameText} decodes it. */
     public static String decode(byte[] bytes) {
-        if (startsWith(bytes, 0xff, 0xfe)) {
-            return rest(bytes, 2, StandardCharsets.UTF_16LE);
+        try {
+            return NameText.decode(utf8(new ByteArrayInputStream(bytes)).readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        if (startsWith(bytes, 0xfe, 0xff)) {
-            return rest(bytes, 2, StandardCharsets.UTF_16BE);
-        }
-        return NameText.decode(
-                startsWith(bytes, 0xef, 0xbb, 0xbf) ? Arrays.copyOfRange(bytes, 3, bytes.length) : bytes);
-    }
-
-    private static boolean startsWith(byte[] bytes, int... start) {
-        for (int i = 0; i < start.length; i++) {
-            if (i >= bytes.length || Byte.toUnsignedInt(bytes[i]) != start[i]) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static String rest(byte[] bytes, int from, Charset charset) {
-        return new String(bytes, from, bytes.length - from, charset);
     }
 
     /** Without blanks and anything else that cannot be seen at both ends. */
@@ -82,64 +90,21 @@ public final class PastedText {
     }
 
     /**
-     * What looks like something else in a text, such as {@code there is a no-break space (U+00A0) after '/mnt'}; empty
-     * if nothing does. Plain blanks, tabs and newlines do not.
+     * Names the first character that only looks like one of ASCII; empty if there is none. Invisible characters need
+     * no remark, because all messages spell them out.
      */
     public static String remark(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (isMisleading(c)) {
-                return String.format(Locale.ROOT, "there is %s (U+%04X) %s", name(c), (int) c, place(text, i));
-            }
+        Matcher found = LOOK_ALIKE.matcher(text);
+        if (!found.find()) {
+            return "";
         }
-        return "";
+        int c = text.codePointAt(found.start());
+        return "'%c' is U+%04X, %s".formatted(c, c, Character.getName(c));
     }
 
     /** A text with its {@link #remark} behind it. */
     public static String explained(String text) {
         String remark = remark(text);
         return remark.isEmpty() ? text : text + " (" + remark + ")";
-    }
-
-    private static boolean isMisleading(char c) {
-        if (c == ' ' || c == '\t' || c == '\n') {
-            return false;
-        }
-        return isBlank(c)
-                || switch (Character.getType(c)) {
-                    case Character.DASH_PUNCTUATION -> c != '-';
-                    case Character.INITIAL_QUOTE_PUNCTUATION, Character.FINAL_QUOTE_PUNCTUATION -> true;
-                    default -> c == '\u201a' || c == '\u201e' || c == '\u2212';
-                };
-    }
-
-    private static String name(char c) {
-        return switch (c) {
-            case BYTE_ORDER_MARK -> "a byte order mark";
-            case '\r' -> "a carriage return, as Windows ends lines,";
-            default -> {
-                String name = String.valueOf(Character.getName(c)).toLowerCase(Locale.ROOT);
-                yield ("aeiou".indexOf(name.charAt(0)) < 0 ? "a " : "an ") + name;
-            }
-        };
-    }
-
-    private static String place(String text, int at) {
-        int from = at;
-        while (from > 0 && at - from < CONTEXT && isOrdinary(text.charAt(from - 1))) {
-            from--;
-        }
-        if (from < at) {
-            return "after '" + text.substring(from, at) + "'";
-        }
-        int to = at + 1;
-        while (to < text.length() && to - at <= CONTEXT && isOrdinary(text.charAt(to))) {
-            to++;
-        }
-        return to > at + 1 ? "before '" + text.substring(at + 1, to) + "'" : "in it";
-    }
-
-    private static boolean isOrdinary(char c) {
-        return c != '\'' && c != '"' && c != ' ' && !isBlank(c) && !isMisleading(c);
     }
 }

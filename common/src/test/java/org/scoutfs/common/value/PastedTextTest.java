@@ -29,13 +29,9 @@ class PastedTextTest {
     }
 
     @Test
-    void aRemarkSaysWhatAndWhere() {
-        assertThat(PastedText.remark("failed to open '/mnt\u00a0'"))
-                .isEqualTo("there is a no-break space (U+00A0) after '/mnt'");
-        assertThat(PastedText.remark("'\ufeff/mnt'")).isEqualTo("there is a byte order mark (U+FEFF) before '/mnt'");
-        assertThat(PastedText.remark("'a\r'")).contains("carriage return", "(U+000D) after 'a'");
-        assertThat(PastedText.remark("\u00a0")).isEqualTo("there is a no-break space (U+00A0) in it");
-        assertThat(PastedText.explained("\u2013p")).isEqualTo("\u2013p (there is an en dash (U+2013) before 'p')");
+    void aRemarkNamesTheCharacter() {
+        assertThat(PastedText.remark("failed to open '/mnt\u00a0'")).isEqualTo("'\u00a0' is U+00A0, NO-BREAK SPACE");
+        assertThat(PastedText.explained("\u2013p")).isEqualTo("\u2013p ('\u2013' is U+2013, EN DASH)");
     }
 
     @ParameterizedTest

@@ -3,6 +3,8 @@ package org.scoutfs.app.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,18 +46,21 @@ class SupportCommandTest {
     /** As any tar finds it. */
     private Path unpacked(Path file) throws Exception {
         Path to = Files.createDirectory(dir.resolve(file.getFileName() + ".d"));
-        assertThat(new ProcessBuilder("tar", "-xzf", file.toString(), "-C", to.toString(), "--strip-components=1")
-                        .inheritIO()
-                        .start()
-                        .waitFor())
-                .isZero();
+        try (FileSystem zip = FileSystems.newFileSystem(file);
+                Stream<Path> entries = Files.walk(zip.getPath("/"))) {
+            for (Path entry : entries.filter(Files::isRegularFile).toList()) {
+                Path copy = to.resolve(entry.subpath(1, entry.getNameCount()).toString());
+                Files.createDirectories(copy.getParent());
+                Files.copy(entry, copy);
+            }
+        }
         return to;
     }
 
     @Test
     void hasFiguresAndLogsButNoPasswordsAndReplacesNothing() throws Exception {
         mount();
-        Path file = dir.resolve("report.tar.gz");
+        Path file = dir.resolve("report.zip");
         InProcess.Result result = support(file);
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out()).contains("taken      versions", "wrote " + file);
@@ -81,8 +86,8 @@ class SupportCommandTest {
     @Test
     void sameNameHasTheSameOtherWord() throws Exception {
         mount();
-        Path one = dir.resolve("one.tar.gz");
-        Path two = dir.resolve("two.tar.gz");
+        Path one = dir.resolve("one.zip");
+        Path two = dir.resolve("two.zip");
         assertThat(support(one, "--obscure=word").exitCode()).isZero();
         assertThat(support(two, "--obscure=word").exitCode()).isZero();
 
@@ -114,7 +119,7 @@ class SupportCommandTest {
                         .start()
                         .waitFor())
                 .isZero();
-        Path file = dir.resolve("report.tar.gz");
+        Path file = dir.resolve("report.zip");
         assertThat(support(file).exitCode()).isZero();
         assertThat(unpacked(file).resolve("host/versions.txt")).isRegularFile();
     }

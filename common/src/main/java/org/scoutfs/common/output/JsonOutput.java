@@ -1,18 +1,16 @@
 package org.scoutfs.common.output;
 
-import java.io.FilterWriter;
-import java.io.IOException;
 import java.io.Writer;
 import java.math.BigInteger;
 import java.util.List;
-import org.scoutfs.libc.ShownText;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /**
- * One JSON object on a line for each row, as it comes. Numbers are whole, up to 2<sup>64</sup>-1. A byte of a name that
- * is no part of UTF-8 becomes <code>&#92;udc80</code>..<code>&#92;udcff</code>, U+DC00 + byte; Python's
+ * One JSON object on a line for each row, as it comes, in ASCII. Numbers are whole, up to 2<sup>64</sup>-1. A byte of a
+ * name that is no part of UTF-8 becomes <code>&#92;udc80</code>..<code>&#92;udcff</code>, U+DC00 + byte; Python's
  * {@code os.fsencode} makes that byte of it again.
  */
 final class JsonOutput implements Output {
@@ -23,8 +21,10 @@ final class JsonOutput implements Output {
     JsonOutput(Writer out) {
         this.json = JsonFactory.builder()
                 .rootValueSeparator("")
+                .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+                .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
                 .build()
-                .createGenerator(ObjectWriteContext.empty(), new NameBytes(out));
+                .createGenerator(ObjectWriteContext.empty(), out);
     }
 
     @Override
@@ -86,53 +86,6 @@ final class JsonOutput implements Output {
             json.writeArrayPropertyStart(name);
             rows.forEach(JsonOutput.this::object);
             json.writeEndArray();
-        }
-    }
-
-    /**
-     * Spells out what {@link ByteText} made of single bytes, and what a terminal would not show; both stand in strings
-     * only. The generator may write the halves of a character in two calls: they go on in one.
-     */
-    private static final class NameBytes extends FilterWriter {
-        private static final char NONE = 0;
-        private char firstHalf = NONE;
-
-        NameBytes(Writer out) {
-            super(out);
-        }
-
-        @Override
-        public void write(int c) throws IOException {
-            write(new char[] {(char) c}, 0, 1);
-        }
-
-        @Override
-        public void write(String text, int offset, int length) throws IOException {
-            write(text.toCharArray(), offset, length);
-        }
-
-        @Override
-        public void write(char[] chars, int offset, int length) throws IOException {
-            StringBuilder text = new StringBuilder(length + 8);
-            for (int i = offset; i < offset + length; i++) {
-                char c = chars[i];
-                if (firstHalf != NONE) {
-                    text.append(firstHalf).append(c);
-                    firstHalf = NONE;
-                } else if (Character.isHighSurrogate(c)) {
-                    firstHalf = c;
-                } else if (c > 0x7f && !ShownText.isVisible(c)) {
-                    text.append("\\u").append("%04x".formatted((int) c));
-                } else {
-                    text.append(c);
-                }
-            }
-            out.write(text.toString());
-        }
-
-        @Override
-        public void close() throws IOException {
-            flush();
         }
     }
 }

@@ -68,7 +68,7 @@ class JsonOutputTest {
     }
 
     @Test
-    void namesAreUtf8AndOtherBytesAreSpelledOut() {
+    void namesKeepAllTheirBytes() {
         byte[] name = {'a', (byte) 0xc3, (byte) 0xa4, (byte) 0xff, '"', '\n', (byte) 0x80, 0x7f};
         String clef = "\ud834\udd1e";
 
@@ -76,16 +76,6 @@ class JsonOutputTest {
                     to.text("name", NameText.decode(name));
                     to.text("clef", clef);
                 })))
-                .isEqualTo("{\"name\":\"a\u00e4\\udcff\\\"\\n\\udc80\u007f\",\"clef\":\"" + clef + "\"}\n");
-    }
-
-    /** The generator hands its buffer on when it is full: no pair of surrogates may be taken apart there. */
-    @Test
-    void pairsOfSurrogatesSurviveFullBuffers() {
-        for (int before = 0; before < 4; before++) {
-            bytes.reset();
-            String text = "x".repeat(before) + "\ud834\udd1e".repeat(5000);
-            assertThat(json(new Fields(fields -> fields.text("t", text)))).isEqualTo("{\"t\":\"" + text + "\"}\n");
-        }
+                .isEqualTo("{\"name\":\"a\\u00e4\\udcff\\\"\\n\\udc80\u007f\",\"clef\":\"\\ud834\\udd1e\"}\n");
     }
 }

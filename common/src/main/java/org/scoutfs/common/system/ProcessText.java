@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 
 /**
  * What one process tells another, as text of {@link NameText}: its arguments and its environment are bytes, of which
@@ -84,67 +86,37 @@ public final class ProcessText {
     }
 
     /**
-     * A command line for {@link ProcessBuilder} that gives a program exactly these words. Those that the locale does
-     * not have are spelled out by a shell, which then becomes the program.
+     * A command line for {@link ProcessBuilder} that gives a program exactly these words. If the JVM would change one,
+     * a shell gets them all in octal, and then becomes the program.
      */
     public static List<String> command(List<String> words) {
-        return command(words, List.of(), locale());
+        return words.stream().allMatch(ProcessText::isInLocale) ? words : throughShell(words, "");
     }
 
     /** Starts a program with exactly these words, and with exactly this environment instead of that of this process. */
     public static ProcessBuilder builder(List<String> words, Map<String, String> environment) {
-        return builder(words, environment, locale());
-    }
-
-    static ProcessBuilder builder(List<String> words, Map<String, String> environment, Charset locale) {
-        List<String> spelled = new ArrayList<>();
         ProcessBuilder builder = new ProcessBuilder();
         builder.environment().clear();
+        StringBuilder exports = new StringBuilder();
         environment.forEach((name, value) -> {
-            boolean plain = isIn(locale, value);
-            if (!plain) {
-                spelled.add(name);
+            // A value may be a password, so it stays off the command line.
+            builder.environment().put(name, isInLocale(value) ? value : NameText.octal(value));
+            if (!isInLocale(value)) {
+                // The slash keeps the shell from taking newlines off the end.
+                exports.append("%1$s=$(printf \"$%1$s/\"); %1$s=${%1$s%%/}; ".formatted(name));
             }
-            builder.environment().put(name, plain ? value : NameText.octal(value));
         });
-        return builder.command(command(words, spelled, locale));
+        return builder.command(exports.isEmpty() ? command(words) : throughShell(words, exports.toString()));
     }
 
-    /** @param spelled variables whose values are spelled out */
-    static List<String> command(List<String> words, List<String> spelled, Charset locale) {
-        StringBuilder script = new StringBuilder();
-        // what follows a text keeps the shell from taking newlines off its end
-        for (String name : spelled) {
-            script.append("%1$s=$(printf \"$%1$s/\")\n%1$s=${%1$s%%/}\n".formatted(name));
-        }
-        StringBuilder program = new StringBuilder("exec");
-        List<String> plain = new ArrayList<>();
-        for (int i = 0; i < words.size(); i++) {
-            String word = words.get(i);
-            if (isIn(locale, word)) {
-                plain.add(word);
-                program.append(" \"${").append(i).append("}\"");
-            } else {
-                plain.add("");
-                script.append("w%d=$(printf '%s/')\n".formatted(i, NameText.octal(word)));
-                program.append(" \"${w").append(i).append("%/}\"");
-            }
-        }
-        if (script.isEmpty()) {
-            return words;
-        }
-        List<String> command =
-                new ArrayList<>(List.of("/bin/sh", "-c", script.append(program).toString()));
-        command.addAll(plain);
-        return command;
-    }
-
-    private static Charset locale() {
-        return Charset.forName(System.getProperty("sun.jnu.encoding"), Charset.defaultCharset());
+    private static List<String> throughShell(List<String> words, String before) {
+        String line = words.stream().map(ShownText::asArgument).collect(Collectors.joining(" ", before + "exec ", ""));
+        return List.of("/bin/sh", "-c", "eval \"$(printf \"$1\")\"", "sh", NameText.octal(line));
     }
 
     /** Whether the JVM passes it on as it is. */
-    private static boolean isIn(Charset locale, String text) {
-        return NameText.isAscii(text) || Arrays.equals(NameText.encode(text), text.getBytes(locale));
+    private static boolean isInLocale(String text) {
+        Charset locale = Charset.forName(System.getProperty("sun.jnu.encoding"), Charset.defaultCharset());
+        return Arrays.equals(NameText.encode(text), text.getBytes(locale));
     }
 }

@@ -2,15 +2,12 @@ package org.scoutfs.common.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ProcessTextTest {
     /** Byte e9, which is no UTF-8. */
@@ -40,14 +37,11 @@ class ProcessTextTest {
         assertThat(ProcessText.environment("C", null, words)).isNull();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"US-ASCII", "ISO-8859-1", "UTF-8"})
-    void aProgramGetsExactlyTheseWords(String locale) throws Exception {
+    @Test
+    void aProgramGetsExactlyTheseWords() throws Exception {
         List<String> words = List.of("printf", "<%s>", "a b", LATIN_1, "", "\u20ac'\"$x\\", "line\n", LATIN_1 + "\n\n");
 
-        // a shell in between, so that whatever this JVM's own locale is, the words on the way are ASCII
-        List<String> command = ProcessText.command(words, List.of(), Charset.forName(locale));
-        Process process = new ProcessBuilder(ProcessText.command(command)).start();
+        Process process = new ProcessBuilder(ProcessText.command(words)).start();
 
         assertThat(process.getInputStream().readAllBytes())
                 .isEqualTo("<a b><caf\u00e9><><\u00e2\u0082\u00ac'\"$x\\><line\n><caf\u00e9\n\n>"

@@ -2,8 +2,6 @@ package org.scoutfs.app;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +11,7 @@ import java.util.stream.Collectors;
 import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.common.command.EmptyWords;
 import org.scoutfs.fuse.mount.MountCalls;
+import org.scoutfs.libc.Accounts;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
@@ -133,18 +132,7 @@ final class AuditLog {
     private static String loginUser() {
         try {
             String uid = Files.readString(Path.of("/proc/self/loginuid")).strip();
-            if (uid.equals(NO_LOGIN)) {
-                return "none";
-            }
-            // The first field of struct passwd points to the name.
-            long entry = CFunction.ofLong("getpwuid").call(Long.parseLong(uid));
-            return entry <= 0
-                    ? uid
-                    : MemorySegment.ofAddress(entry)
-                            .reinterpret(Long.BYTES)
-                            .get(ValueLayout.ADDRESS, 0)
-                            .reinterpret(Integer.MAX_VALUE)
-                            .getString(0);
+            return uid.equals(NO_LOGIN) ? "none" : Accounts.USERS.name(Integer.parseUnsignedInt(uid));
         } catch (IOException e) {
             return "unknown";
         }

@@ -48,16 +48,7 @@ public final class ByteSizes {
                 }
                 return bytes.longValue();
             }
-            return plain(text, zero());
-        }
-
-        /** Parses a whole number with an optional suffix, which is all that earlier releases read. */
-        public static long plain(String text) {
-            return plain(text, LeadingZero.DECIMAL);
-        }
-
-        private static long plain(String text, LeadingZero zero) {
-            CNumber number = CNumber.parse(PastedText.strip(text), zero);
+            CNumber number = CNumber.parse(size, zero());
             if (number == null) {
                 throw invalid(text, EXPECTED);
             }

@@ -20,7 +20,7 @@ public class TimeSpan implements ITypeConverter<Long> {
     /** So many days still fit into a {@code long} as milliseconds. */
     private static final long MAX_DAYS = 999_999_999;
 
-    /** The longest span. It stands for "forever", and earlier releases read it as an ordinary number. */
+    /** The longest span. It stands for "forever". */
     public static final long FOREVER = MAX_DAYS * DAY;
 
     private static final Pattern PART = Pattern.compile("\\G(\\d+) *([a-zA-Z]+),? *");

@@ -39,7 +39,6 @@ class ByteSizesTest {
         assertThat(new ByteSizes.NumberConverter().convert("070")).isEqualTo(70);
         assertThat(new ByteSizes.IntConverter().convert("-08")).isEqualTo(-8);
         assertThat(new ByteSizes.RateConverter().convert("010MiB/s")).isEqualTo(10L << 20);
-        assertThat(ByteSizes.SizeConverter.plain("010G")).isEqualTo(10L << 30);
         assertThat(new TimeSpan.OrNumber().convert("010")).isEqualTo(10);
 
         assertThat(new ByteSizes.CSizeConverter().convert("010G")).isEqualTo(8L << 30);

@@ -180,7 +180,7 @@ tests:
           - exp_labels: {severity: warning, trouble: file_locks, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: file locks do not hold across hosts"
-              description: "On the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this release and without file_locks=local. Until then, do not let programs there share locked files with other hosts."
+              description: "On the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this program and without file_locks=local. Until then, do not let programs there share locked files with other hosts."
       - alertname: ScoutfsWaitsRefused
         eval_time: 50s
       - alertname: ScoutfsWaitsRefused
@@ -207,7 +207,7 @@ tests:
           - exp_labels: {severity: warning, trouble: file_locks_refused, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: programs get no file locks"
-              description: "Let a host with this release lead: unmount the leader, and give most quorum slots to such hosts. If programs on different hosts never lock the same files, mount with file_locks=local instead."
+              description: "Let a host with this program lead: unmount the leader, and give most quorum slots to such hosts. If programs on different hosts never lock the same files, mount with file_locks=local instead."
       - alertname: ScoutfsQuorumLeft
         eval_time: 50s
       - alertname: ScoutfsQuorumLeft

@@ -204,7 +204,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs get no file locks"
-          description: "Let a host with this release lead: unmount the leader, and give most quorum slots to such hosts. If programs on different hosts never lock the same files, mount with file_locks=local instead."
+          description: "Let a host with this program lead: unmount the leader, and give most quorum slots to such hosts. If programs on different hosts never lock the same files, mount with file_locks=local instead."
 
       - alert: ScoutfsFileLocksLocal
         expr: scoutfs_mount_trouble{trouble="file_locks"} == 1
@@ -212,7 +212,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: file locks do not hold across hosts"
-          description: "On the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this release and without file_locks=local. Until then, do not let programs there share locked files with other hosts."
+          description: "On the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this program and without file_locks=local. Until then, do not let programs there share locked files with other hosts."
 
       - alert: ScoutfsNoLeader
         expr: scoutfs_leader_connected == 0 or scoutfs_stall_seconds{kind="majority"}

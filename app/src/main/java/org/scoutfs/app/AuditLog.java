@@ -50,7 +50,6 @@ final class AuditLog {
             "quota-del",
             "quota-wipe",
             "quota-restore",
-            "archive init",
             "archive adopt",
             "archive prune",
             "archive restore",

@@ -225,7 +225,7 @@ public enum Alert {
     FILE_LOCKS_LOCAL(
             Severity.WARNING,
             "file locks do not hold across hosts",
-            "{on the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this release and"
+            "{on the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this program and"
                     + " without file_locks=local. Until then, do not let programs there share locked files with other"
                     + " hosts}",
             "If only other mounts have local locks, the alert comes when a program on this one locks a file, and ends"
@@ -233,9 +233,9 @@ public enum Alert {
     FILE_LOCKS_REFUSED(
             Severity.WARNING,
             "programs get no file locks",
-            "let a host with this release lead: unmount the leader, and give most quorum slots to such hosts. If"
+            "let a host with this program lead: unmount the leader, and give most quorum slots to such hosts. If"
                     + " programs on different hosts never lock the same files, mount with file_locks=local instead",
-            "The kernel module or an earlier release leads, so a lock would not hold against other hosts. Lock calls"
+            "The kernel module leads, so a lock would not hold against other hosts. Lock calls"
                     + " fail with ENOLCK."),
     DAEMON_RESTARTED(
             Severity.WARNING,
@@ -293,8 +293,7 @@ public enum Alert {
             "some released files have no copy in this store yet",
             "keep the other stores until this warning has ended, because the agent copies the files from them."
                     + " 'scoutfs archive status -p MOUNT' shows what is left",
-            "This is normal while a new store is filled. If more than 1,000 files are left, a sample of them decides."
-                    + " The alert needs format version 2."),
+            "This is normal while a new store is filled. If more than 1,000 files are left, a sample of them decides."),
     ARCHIVE_STORE_DOWN(
             Severity.WARNING,
             "the archive store cannot be reached{}",
@@ -312,7 +311,7 @@ public enum Alert {
             "files get fewer copies than before",
             "add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store"
                     + " accept-fewer -p MOUNT'",
-            "A store was lost or omitted, or has retired without a replacement."),
+            "A store was lost, or has retired without a replacement."),
     ARCHIVE_UNDECIDED(
             Severity.WARNING,
             "the archive waits for a decision",

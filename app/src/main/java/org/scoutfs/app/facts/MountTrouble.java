@@ -30,7 +30,7 @@ final class MountTrouble {
                         usual.urgent(),
                         usual.where(),
                         "the daemon of this mount has died",
-                        "'scoutfs umount " + (directory.isEmpty() ? "DIR" : directory)
+                        "'scoutfs umount " + directory
                                 + "', then mount again if you still need it. The log says why it ended");
     }
 

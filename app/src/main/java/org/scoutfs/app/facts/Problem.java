@@ -183,7 +183,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 Alert.ARCHIVE_STORE_DOWN.alertName(),
                 false,
                 "volume " + fsid,
-                "a store is lost or omitted, and it is not known yet whether it had the only copy of a file",
+                "a store is lost, and it is not known yet whether it had the only copy of a file",
                 "wait for the agent's search, which needs a running agent and another store;"
                         + " 'scoutfs archive store list -p MOUNT' shows the result");
     }
@@ -224,7 +224,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 found.add(Alert.CORRUPTION.problem(where, name.substring("corrupt_".length())));
             }
         });
-        // A device that has only just stopped, or a daemon of an earlier release; else the cause is reported above.
+        // The device has only just stopped, or else the cause is reported above.
         if (mount.isUnreadable()
                 && mount.get("state").equals("ready")
                 && found.stream().noneMatch(problem -> problem.urgent && problem.where.equals(where))) {

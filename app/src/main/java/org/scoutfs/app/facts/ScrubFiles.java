@@ -4,13 +4,11 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.Durable;
 import org.scoutfs.archive.storage.PrivateFiles;
@@ -119,30 +117,12 @@ public final class ScrubFiles {
         Files.deleteIfExists(file(what + PUBLIC));
     }
 
-    /** Earlier releases wrote them for everybody. */
-    private void makePrivate() throws IOException {
-        for (String what : List.of("last", "running", "failed")) {
-            if (Files.exists(file(what)) && !PrivateFiles.isPrivate(file(what))) {
-                write(what, read(what));
-            }
-        }
-    }
-
     /** Is held by the one that scrubs on this host, until it is closed or the process ends; null if another does. */
     public @Nullable FileChannel lock() throws IOException {
         Files.createDirectories(directory);
-        if (Files.exists(file("lock"))) {
-            try {
-                // before it is locked: closing any descriptor of a file ends the locks on it
-                PrivateFiles.restrict(file("lock"));
-            } catch (FileSystemException e) {
-                // a file system without modes, or the file of another user: opening it decides
-            }
-        }
         FileChannel channel = PrivateFiles.open(file("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (channel.tryLock() != null) {
-                makePrivate();
                 return channel;
             }
         } catch (OverlappingFileLockException e) {

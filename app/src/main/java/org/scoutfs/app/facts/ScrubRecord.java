@@ -26,7 +26,7 @@ public record ScrubRecord(
         problems = List.copyOf(problems);
     }
 
-    /** {@link #NONE} if the text is not of a form that this version knows. */
+    /** {@link #NONE} if the text is damaged. */
     static ScrubRecord parse(String text) {
         Map<String, String> values = new HashMap<>();
         List<String> problems = new ArrayList<>();

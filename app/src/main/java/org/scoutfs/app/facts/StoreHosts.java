@@ -37,11 +37,8 @@ public record StoreHosts(Roster roster, long store) {
 
     /** Returns the hosts whose agents see the store with all that was written to it. */
     public Fact<SortedSet<String>> reaching() {
-        if (views().anyMatch(StoreView::lockedOut)) {
-            return Fact.unavailable("an agent of an earlier release or another process has the store's lock");
-        }
         if (views().allMatch(view -> view.access() == StoreView.Access.UNCHECKED)) {
-            return Fact.unavailable("no agent of this release reports on the store");
+            return Fact.unavailable("no agent reports on the store");
         }
         SortedSet<String> hosts = new TreeSet<>();
         for (AgentEntry agent : roster.agents()) {
@@ -77,10 +74,6 @@ public record StoreHosts(Roster roster, long store) {
     /** Returns the host whose agent archives into the store; empty if the roster has none. */
     String archiver() {
         return roster.claiming(Role.archiving(store)).stream()
-                .filter(agent -> {
-                    StoreView view = agent.view(store);
-                    return view != null && !view.lockedOut();
-                })
                 .map(AgentEntry::host)
                 .findFirst()
                 .orElse("");

@@ -85,7 +85,7 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
                 .forEach(text -> notes.add(store.name() + ": " + text));
     }
 
-    /** Adds the stores that are lost or omitted, and the retired ones that are needed again. */
+    /** Adds the stores that are lost, and the retired ones that are needed again. */
     private void addUnused(VolumeArchive volume, List<StoreFacts> shown) {
         for (KnownStore store : volume.settings().stores()) {
             boolean done = store.state() == KnownStore.State.RETIRED

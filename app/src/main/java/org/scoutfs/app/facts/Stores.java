@@ -213,13 +213,9 @@ public final class Stores {
     /**
      * @param names directories, or {@code s3://BUCKET/PREFIX}; none for the stores that the mounted volumes know
      * @param timeoutMs how long stores and volumes have for their answers
-     * @param restMs between two polls of a bucket, and two looks at what a store lacks, which open some hundred files
+     * @param restMs between two looks at what a store lacks, which open some hundred files
+     * @param bucketRestMs between two polls of a bucket
      */
-    public Stores(List<String> names, long timeoutMs, long restMs) {
-        this(names, timeoutMs, restMs, restMs);
-    }
-
-    /** As the other, with a longer rest for buckets. */
     public Stores(List<String> names, long timeoutMs, long restMs, long bucketRestMs) {
         this(names, timeoutMs, restMs, bucketRestMs, new Source());
     }

@@ -162,7 +162,7 @@ public enum Metric {
     ARCHIVE_HOSTS(
             Type.GAUGE,
             "archive_store_hosts",
-            "Hosts whose agents reach the store; missing if no agent of this release reports on it."),
+            "Hosts whose agents reach the store; missing if no agent reports on it."),
     ARCHIVE_HOST_FAULT(
             Type.GAUGE,
             "archive_host_fault",

@@ -96,13 +96,11 @@ final class MountMetrics {
         }
     }
 
-    /** Also what does not go wrong, so that a graph shows when it began. Daemons of earlier releases do not say. */
+    /** Also what does not go wrong, so that a graph shows when it began. */
     private void addTroubles() {
-        if (mount.files().has("troubles")) {
-            Map<String, String> now = mount.files().lines("troubles");
-            for (Trouble trouble : Trouble.values()) {
-                to.add(Metric.TROUBLE, labels.with("trouble", trouble.word()), now.containsKey(trouble.word()));
-            }
+        Map<String, String> now = mount.files().lines("troubles");
+        for (Trouble trouble : Trouble.values()) {
+            to.add(Metric.TROUBLE, labels.with("trouble", trouble.word()), now.containsKey(trouble.word()));
         }
     }
 

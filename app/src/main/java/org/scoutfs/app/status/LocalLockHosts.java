@@ -57,7 +57,7 @@ final class LocalLockHosts {
                         ? Stream.of(member.name() + " has local locks until it mounts again without file_locks=local")
                         : Stream.empty();
             case UNSUPPORTED ->
-                Stream.of(member.name() + " has local locks: it runs the kernel module or an earlier release");
+                Stream.of(member.name() + " has local locks: it runs the kernel module");
             case NO_ANSWER, NO_LEADER, OLD_LEADER -> Stream.of(member.name() + " has not said whether its locks hold");
         };
     }

@@ -123,12 +123,9 @@ public final class MountsCommand extends ListingCommand {
 
     private static String silent(MountFacts mount) {
         String directory = mount.mountPoint();
-        if (!mount.isDead()) {
-            return "the daemon of " + mount.ident() + " does not answer";
-        }
-        return directory.isEmpty()
-                ? "the daemon of " + mount.ident() + " has died: unmount its directory"
-                : "the daemon of '" + directory + "' has died: 'scoutfs umount " + directory + "' takes the mount away";
+        return mount.isDead()
+                ? "the daemon of '" + directory + "' has died: 'scoutfs umount " + directory + "' takes the mount away"
+                : "the daemon of " + mount.ident() + " does not answer";
     }
 
     private static List<Entry> entries(VolumeState state, List<MountFacts> mounts) {

@@ -57,8 +57,7 @@ final class OverviewText {
         for (MountFacts mount : volume.local()) {
             String version = mount.get("version");
             if (!version.equals(BuildVersion.text())) {
-                line("  upgrade   " + mount.mountPoint() + " still runs "
-                        + (version.isEmpty() ? "an earlier release" : version)
+                line("  upgrade   " + mount.mountPoint() + " still runs " + version
                         + ". It gets the installed one when you unmount it and mount it again");
             }
         }

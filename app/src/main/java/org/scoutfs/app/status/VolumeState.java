@@ -48,16 +48,6 @@ public record VolumeState(
         boolean secure) {
     private static final long TIMEOUT_MS = 2_000;
 
-    /** Of an open volume. */
-    public VolumeState(
-            long fsid,
-            QuorumConfig config,
-            Map<Integer, QuorumBlock> slots,
-            Map<Long, MountedClient> clients,
-            LeaderFinder.@Nullable Leader leader) {
-        this(fsid, config, slots, clients, leader, false);
-    }
-
     /** All mounts of this host. */
     static List<MountFacts> mounts() throws FsException {
         try {
@@ -101,7 +91,6 @@ public record VolumeState(
                         .filter(mount -> mount.isUp() && uses(mount, device.getKey(), device.getValue()))
                         .toList();
                 volume = users.isEmpty() ? read(device.getValue()) : of(users);
-                volume.requireId(device.getKey(), device.getValue());
             } catch (FsException e) {
                 failures.add(e);
                 continue;
@@ -124,16 +113,6 @@ public record VolumeState(
         return fsid.isEmpty()
                 ? MountedDevice.isSame(NameText.path(mount.metaDevice()), device)
                 : mount.fsid().equals(fsid);
-    }
-
-    /** The path that a daemon has opened may lead to another device here, or by now. Empty takes any volume. */
-    private void requireId(String wanted, Path device) throws FsException {
-        if (!wanted.isEmpty() && !wanted.equals(id())) {
-            throw new FsException(
-                    Errno.ENODEV,
-                    "'" + NameText.of(device) + "' holds volume " + id() + " and not the mounted volume " + wanted
-                            + "; give the metadata device of that one");
-        }
     }
 
     /** Those of these mounts that answer and have this volume. */
@@ -186,24 +165,17 @@ public record VolumeState(
                 roster.fsid(), roster.config(), roster.slots(), roster.clients(), roster.leader(), roster.secure());
     }
 
-    /**
-     * As the daemons of these mounts of one volume have read it. The device itself is read only for daemons of earlier
-     * releases, and only if it has just answered them.
-     */
+    /** Returns the state as the daemons of these mounts of one volume have read it. */
     static VolumeState of(List<MountFacts> mounts) throws FsException {
         for (MountFacts mount : mounts) {
             if (mount.files().has(Roster.FILE)) {
                 return of(Roster.parse(mount.get(Roster.FILE)));
             }
         }
-        MountFacts first = mounts.getFirst();
-        if (mounts.stream().anyMatch(MountFacts::isUnreadable)) {
-            throw new FsException(
-                    Errno.EIO,
-                    "cannot read '" + first.metaDevice()
-                            + "': it hangs, fails or is damaged; 'scoutfs status' says more");
-        }
-        return read(NameText.path(first.metaDevice()));
+        throw new FsException(
+                Errno.EIO,
+                "cannot read '" + mounts.getFirst().metaDevice()
+                        + "': it hangs, fails or is damaged; 'scoutfs status' says more");
     }
 
     /** The slot that a mount uses; -1 if it has none. */

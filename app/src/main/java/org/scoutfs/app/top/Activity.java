@@ -43,7 +43,7 @@ final class Activity {
     /** @param from the mount from which it was taken last */
     record Move(long count, String from) {}
 
-    /** Of the counts of operations; none if the daemon is of an earlier release. */
+    /** Of the counts of operations; none if the daemon has not answered. */
     final long[] boundsNanos;
     /** By name: the sum of nanoseconds, then counts. */
     final Map<String, long[]> operations = new HashMap<>();
@@ -93,7 +93,7 @@ final class Activity {
             }
             case "user" -> waits.add(waits.removeLast().of(Integer.parseUnsignedInt(words[1])));
             default -> {
-                // the bounds, or of a later release
+                // The bounds were read before.
             }
         }
     }

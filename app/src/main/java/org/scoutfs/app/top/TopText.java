@@ -133,8 +133,7 @@ final class TopText {
         }
         String figures = ": " + rate(period.requests(), period) + " requests/s, "
                 + Counted.of(period.mount().figure("fuse_requests_waiting"), "waits", "wait") + ", "
-                + rate(period.counted("trans_commit_written"), period) + " commits/s"
-                + (period.end().boundsNanos.length > 0 ? "" : " (an earlier release: no more is known)");
+                + rate(period.counted("trans_commit_written"), period) + " commits/s";
         text.add(named(ShownText.of(period.mount().mountPoint()), figures, width));
         StringBuilder waits = new StringBuilder();
         for (WaitCause cause : WaitCause.values()) {

@@ -278,8 +278,7 @@ final class UserFiles {
 
     private static String whyNoOrders(Errno errno) {
         return switch (errno) {
-            case ENOTTY, ENOSYS, EINVAL ->
-                "it is on no ScoutFS mount, or on a mount of the kernel module or of an older daemon";
+            case ENOTTY, ENOSYS, EINVAL -> "it is on no ScoutFS mount, or on a mount of the kernel module";
             case EOPNOTSUPP ->
                 "the volume needs format version 2: ask the administrator to run 'scoutfs" + " change-format-version'";
             case EFAULT, EBADF, EPERM -> "the mount's daemon cannot see this process: run the command on the host";

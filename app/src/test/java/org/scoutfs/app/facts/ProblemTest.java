@@ -240,7 +240,6 @@ class ProblemTest {
                 .startsWith("first make room on the metadata device");
     }
 
-    /** These are the words of this release and of earlier ones. */
     @Test
     void aTimeoutOfACommandOrAnAgentIsCalledATimeout() {
         for (String reason : List.of(
@@ -299,7 +298,7 @@ class ProblemTest {
         TestStores.createVersion1(store, 1, 0x0123456789abcdefL);
 
         List<MountFacts> mounts = readMounts();
-        List<StoreFacts> stores = new Stores(List.of(store.toString(), gone.toString()), 60_000, 0)
+        List<StoreFacts> stores = new Stores(List.of(store.toString(), gone.toString()), 60_000, 0, 0)
                 .read(mounts)
                 .stores();
 

@@ -48,18 +48,14 @@ class ScrubFilesTest {
     @Test
     void namesOfFilesAreForTheOwnerAlone() throws Exception {
         Path state = Files.createDirectories(dir.resolve("new/scrub"));
-        // as earlier releases left them
-        for (String old : List.of("0123.last", "0123.lock")) {
-            Files.writeString(state.resolve(old), HALF.text());
-            Files.setAttribute(state.resolve(old), "unix:mode", 0644);
-        }
         ScrubFiles files = files(false);
         try (FileChannel _ = files.lock()) {
+            files.save(new ScrubRecord(1, 2, 3, "", HALF.problems(), 0));
             files.save(HALF);
             files.saveFailure("cannot look at one thing");
         }
 
-        assertThat(files.last()).isEqualTo(HALF);
+        assertThat(files.running()).isEqualTo(HALF);
         for (String what : List.of("last", "running", "failed", "lock")) {
             assertThat(Files.getAttribute(state.resolve("0123." + what), "unix:mode"))
                     .as(what)

@@ -56,10 +56,10 @@ class StoreTableTest {
     }
 
     @Test
-    void agentsOfEarlierReleasesLeaveTheHostsUnknown() {
+    void theHostsAreUnknownWhileNoAgentReports() {
         assertThat(lines(listed(SOUND)))
                 .anyMatch(line -> line.matches("cold .* running .* not known +/cold"))
-                .endsWith("  cold: no agent of this release reports on the store");
+                .endsWith("  cold: no agent reports on the store");
     }
 
     @Test

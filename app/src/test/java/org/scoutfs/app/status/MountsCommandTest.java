@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,17 +23,18 @@ import org.scoutfs.quorum.LeaderFinder;
 
 class MountsCommandTest {
     @Test
-    void volumeWhoseDeviceCannotBeReadHidesNoOther(@TempDir Path dir) throws Exception {
-        GoldenVolume.unpack(dir);
-        Path meta = dir.resolve("meta.img");
-        String fsid = VolumeState.read(meta).id();
-        List<MountFacts> mounts = List.of(mount("01", dir.resolve("gone")), mount("02", meta), mount(fsid, meta));
+    void volumeWhoseDeviceCannotBeReadHidesNoOther() {
+        Roster roster = new Roster(3, QuorumConfig.EMPTY, Map.of(), Map.of(), null, false, false);
+        List<MountFacts> mounts = List.of(
+                mount("01", Map.of("mount_options/metadev_path", "/dev/one")),
+                mount("02", Map.of("mount_options/metadev_path", "/dev/two")),
+                mount("03", Map.of(Roster.FILE, roster.text())));
         List<String> shown = new ArrayList<>();
 
         assertThatThrownBy(() -> VolumeState.forEach(null, mounts, volume -> shown.add(volume.id())))
-                .hasMessageContaining("cannot read '" + dir.resolve("gone"))
-                .hasMessageContaining("not the mounted volume 02");
-        assertThat(shown).containsExactly(fsid);
+                .hasMessageContaining("cannot read '/dev/one'")
+                .hasMessageContaining("cannot read '/dev/two'");
+        assertThat(shown).containsExactly("0000000000000003");
     }
 
     /** The device of these mounts does not exist: a command that opened it would fail with ENOENT. */
@@ -61,16 +63,17 @@ class MountsCommandTest {
                 onDevice.slots(),
                 Map.of(-2L, new MountedClient(InetAddr.parse("10.0.0.7", 4711), MountedClient.FLAG_QUORUM)),
                 new LeaderFinder.Leader(0, -3, config.slot(0)));
-        Files.writeString(files.resolve(Roster.FILE), roster.text() + "of a later release\n");
+        Files.writeString(files.resolve(Roster.FILE), roster.text());
         List<VolumeState> shown = new ArrayList<>();
         VolumeState.forEach(null, reader.read(), shown::add);
         assertThat(shown)
-                .containsExactly(
-                        new VolumeState(onDevice.fsid(), config, onDevice.slots(), roster.clients(), roster.leader()));
+                .containsExactly(new VolumeState(
+                        onDevice.fsid(), config, onDevice.slots(), roster.clients(), roster.leader(), false));
     }
 
-    private static MountFacts mount(String fsid, Path meta) {
-        Map<String, String> files = Map.of("rid", "01", "fsid", fsid, "mount_options/metadev_path", meta.toString());
+    private static MountFacts mount(String fsid, Map<String, String> more) {
+        Map<String, String> files = new HashMap<>(more);
+        files.putAll(Map.of("rid", "01", "fsid", fsid));
         return new MountFacts("f." + fsid, new MountFiles(files), Map.of(), Map.of());
     }
 

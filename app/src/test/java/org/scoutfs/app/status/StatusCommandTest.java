@@ -131,7 +131,7 @@ class StatusCommandTest {
         Files.writeString(mount.resolve("troubles"), "file_locks_refused the module leads\n");
 
         assertThat(status().out())
-                .containsPattern("(?m)^warning .*file locks.*\n +let a host with this release lead")
+                .containsPattern("(?m)^warning .*file locks.*\n +let a host with this program lead")
                 .doesNotContain("file_locks=cluster");
     }
 
@@ -212,8 +212,6 @@ class StatusCommandTest {
     @Test
     void namesMountsThatRunAnotherVersionThanThisCommand() throws Exception {
         Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
-        assertThat(status().out()).contains("  upgrade   /mnt/a still runs an earlier release. ");
-
         Files.writeString(mount.resolve("version"), "0.0.9 (1a2b3c4d of 2020-02-20)\n");
         assertThat(status().out()).contains("  upgrade   /mnt/a still runs 0.0.9 (1a2b3c4d of 2020-02-20). ");
 

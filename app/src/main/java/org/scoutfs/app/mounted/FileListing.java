@@ -28,9 +28,4 @@ abstract class FileListing extends ListingCommand {
             list(file, out);
         }
     }
-
-    /** As it was given. */
-    final String path() {
-        return path;
-    }
 }

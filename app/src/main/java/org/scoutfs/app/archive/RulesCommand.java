@@ -155,9 +155,8 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
 
     private void remarkOnOutdatedPatterns(@Nullable String rules) {
         if (rules != null && StoredRules.hasOutdatedPatterns(rules)) {
-            err().println("rules: an older version of ScoutFS has set the volume's rules, so [, { and \\ are plain"
-                    + " characters in them; in rules that you set now, write [[], [{] and \\\\ for these"
-                    + " characters");
+            err().println("rules: [, { and \\ are plain characters in the volume's rules; in rules that you set now,"
+                    + " write [[], [{] and \\\\ for these characters");
         }
     }
 
@@ -173,10 +172,6 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                     host.random().nextLong());
             Rules rules = StoredRules.decode(value);
             newCheck().check(rules).forEach(warning -> err().println("rules: " + name + ", " + warning));
-            if (StoredRules.hasShellPatterns(value)) {
-                err().println("rules: older agents do not know [...], {...} and \\ in patterns; under these rules they"
-                        + " archive all files and release none");
-            }
             if (!dryRun) {
                 StoredRules.write(volume, value);
             }

@@ -12,7 +12,6 @@ import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
-import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -130,7 +129,6 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 long now = host.clock().wallTime().seconds();
                 KnownStore former = stores.settings().findStore(name);
                 ArchiveSettings changed = stores.change(present -> with(present, store, place, now));
-                String _ = StoredRules.keep(stores.volume());
                 if (former != null && former.id() != store.id()) {
                     log.plain("the " + former.state().word() + " store of that name is now called "
                             + Objects.requireNonNull(changed.store(former.id())).name());

@@ -15,7 +15,6 @@ import org.scoutfs.archive.roster.AgentEntry;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.rules.RuleStores;
-import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.ioctl.VolumePath;
@@ -82,7 +81,6 @@ final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer
                     Roster.read(stores.volume()), known, stores.volume().ident());
             long now = host.clock().wallTime().seconds();
             ArchiveSettings settings = stores.change(present -> withLost(present, known, now));
-            String _ = StoredRules.keep(stores.volume());
             log.plain("the store " + known.shown() + " is lost, and its copies no longer count");
             RuleStores.read(stores.volume(), settings).gaps().forEach(gap -> log.problem(gap.text()));
             if (!warning.isEmpty()) {

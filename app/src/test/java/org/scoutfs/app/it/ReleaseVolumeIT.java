@@ -58,7 +58,6 @@ class ReleaseVolumeIT {
         ReleaseVolume.unpack(commit, dir);
         Files.move(dir.resolve("v.meta"), dir.resolve("meta.img"));
         Files.move(dir.resolve("v.data"), dir.resolve("data.img"));
-        String mark = Files.readString(dir.resolve("store/store"));
         try (TestVolume volume = TestVolume.existing(dir);
                 ArchiveAgent agent = ArchiveAgent.ofStore(volume.mountPoint(), dir)) {
             Programs.scoutfs(
@@ -75,9 +74,7 @@ class ReleaseVolumeIT {
             Files.writeString(volume.mountPoint().resolve("new"), "new");
             assertThat(agent.succeed(120, "run", "--once", "--release-after", "0"))
                     .doesNotContain("new history");
-            assertThat(dir.resolve("store/store"))
-                    .as("earlier agents can go on")
-                    .hasContent(mark);
+            assertThat(dir.resolve("store/store")).content().startsWith("scoutfs-archive 8 ");
             agent.succeed(120, "prune", "--min-age", "0", "--discard-past", "--force");
             assertThat(agent.succeed(120, "stage", "--all")).doesNotContain("can release");
             try (var _ = ArchiveStore.open(dir.resolve("store"), 1).tryLock()) {

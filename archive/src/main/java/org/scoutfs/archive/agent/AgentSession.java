@@ -130,14 +130,7 @@ final class AgentSession implements AutoCloseable {
             for (ArchiveStore store : targets) {
                 add(staging, store, own.contains(store));
             }
-            this.recalls = new RecallWork(
-                    staging,
-                    targets,
-                    () -> secondSite || isReleasingAgent(),
-                    roster.membership(),
-                    devices,
-                    options,
-                    threads);
+            this.recalls = new RecallWork(staging, this::servesRequests, devices, options, threads);
             this.releaser = new Releaser(context, recalls::isStaging, options.dryRun());
             this.releases = new ReleaseWork(context, releaser, options);
 
@@ -166,6 +159,13 @@ final class AgentSession implements AutoCloseable {
                 + devices.status(store)
                 + (stores.isRetiring(store) ? AgentStatuses.RETIRING + " true\n" : "");
         reports.put(store, new StoreReport(volume, store, own.work(), more, options, clock, log));
+    }
+
+    /** While no agent releases, all agents serve the stage requests of users, which only wastes work. */
+    private boolean servesRequests() {
+        return secondSite
+                || isReleasingAgent()
+                || roster.membership().others().claiming(Role.RELEASE).isEmpty();
     }
 
     /** Whether this agent is the one that releases files and serves the requests of users. */

@@ -1,27 +1,20 @@
 package org.scoutfs.archive.agent;
 
-import java.io.IOException;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.roster.Membership;
-import org.scoutfs.archive.roster.Role;
 import org.scoutfs.archive.stage.BatchRecalls;
 import org.scoutfs.archive.stage.ProgramRecalls;
 import org.scoutfs.archive.stage.RecallQueue;
 import org.scoutfs.archive.stage.RequestedRecalls;
 import org.scoutfs.archive.stage.Staging;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
-import org.scoutfs.host.HostClock;
 
 /**
  * The staging work of a session. The thread {@code archive-wait} polls for waiting programs, {@code archive-queue}
@@ -39,17 +32,8 @@ final class RecallWork implements AutoCloseable {
 
     private static final String REQUESTS_FAIL = "cannot serve the stage requests of users";
 
-    /**
-     * The time between two checks whether another agent holds a bucket's lock. It is long, because requests to buckets
-     * are billed.
-     */
-    private static final long BUCKET_LOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private static final long DIRECTORY_LOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final StoreSet stores;
     private final AgentOptions options;
-    private final HostClock clock;
     private final AgentLog log;
     private final SessionThreads threads;
     private final Workers stages;
@@ -57,17 +41,6 @@ final class RecallWork implements AutoCloseable {
     private final ProgramRecalls programs;
     private final RequestedRecalls requests;
     private final Devices devices;
-    private final List<ArchiveStore> targets;
-    private final BooleanSupplier leads;
-    private final Membership membership;
-
-    /**
-     * Whether another agent held the store's lock at the last check, which is valid until {@code lockKnownUntilNanos}.
-     * Only the thread that serves requests uses both.
-     */
-    private boolean lockedByOther;
-
-    private long lockKnownUntilNanos;
 
     /**
      * The current pause between two polls for waiting programs. Only the thread that polls uses it and {@code turns}.
@@ -76,36 +49,24 @@ final class RecallWork implements AutoCloseable {
 
     private long turns;
 
-    /**
-     * Creates the staging work.
-     *
-     * @param targets the stores that this volume archives into, in the order of their ids
-     * @param leads whether this agent serves the stage requests whatever other agents do
-     */
+    /** @param servesRequests whether this agent serves the stage requests now */
     RecallWork(
             Staging staging,
-            List<ArchiveStore> targets,
-            BooleanSupplier leads,
-            Membership membership,
+            BooleanSupplier servesRequests,
             Devices devices,
             AgentOptions options,
             SessionThreads threads) {
         this.stores = staging.stores();
         this.devices = devices;
-        this.clock = staging.clock();
         this.log = staging.log();
         this.options = options;
         this.threads = threads;
-        this.targets = targets;
-        this.leads = leads;
-        this.membership = membership;
-        this.lockKnownUntilNanos = clock.nanoTime();
         this.pauseMs = options.pollMs();
         RecallQueue.Capacity capacity = new RecallQueue.Capacity(options.stages(), Math.max(1, options.stages() / 2));
         this.stages = threads.workers("archive-stage", capacity.threads(stores));
         this.queue = new RecallQueue(staging, stages, capacity, devices.lane());
         this.programs = new ProgramRecalls(queue, options.recalls());
-        this.requests = new RequestedRecalls(queue, this::servesRequests);
+        this.requests = new RequestedRecalls(queue, servesRequests);
     }
 
     /** Whether a file is being staged just now, for a program or a request. */
@@ -181,35 +142,6 @@ final class RecallWork implements AutoCloseable {
         pauseMs = turnsNow != turns ? 1 : Math.min(max, pauseMs + 1 + pauseMs / 5);
         turns = turnsNow;
         return Math.max(pauseMs, waits / WAITS_PER_PAUSE_MS);
-    }
-
-    /**
-     * Whether this agent serves the stage requests. Normally the agent that releases does. While no agent releases, all
-     * agents serve them, which only wastes work. An agent of an earlier release shows only by its lock. The lock of a
-     * store that is lent is held by an agent of another volume, and does not count.
-     */
-    private boolean servesRequests() {
-        ArchiveStore store = targets.stream()
-                .filter(target -> !stores.isDown(target))
-                .findFirst()
-                .orElse(null);
-        if (store == null || leads.getAsBoolean()) {
-            return true;
-        }
-        if (!membership.others().claiming(Role.RELEASE).isEmpty()) {
-            return false;
-        }
-        if (clock.nanoTime() - lockKnownUntilNanos >= 0) {
-            try {
-                lockedByOther = stores.callBriefly(store, store::isLocked);
-            } catch (IOException e) {
-                // The lock cannot be checked. Serve the stage requests anyway, because other stores may work.
-                lockedByOther = false;
-            }
-            lockKnownUntilNanos =
-                    clock.nanoTime() + (store.storage().isRemote() ? BUCKET_LOCK_NANOS : DIRECTORY_LOCK_NANOS);
-        }
-        return !lockedByOther;
     }
 
     @Override

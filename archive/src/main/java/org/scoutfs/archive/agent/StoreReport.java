@@ -157,7 +157,6 @@ final class StoreReport {
                 once %s
                 position %s
                 to_try_again %d
-                %s %d
                 %s %s
                 """,
                 clock.wallTime().seconds(),
@@ -168,8 +167,6 @@ final class StoreReport {
                 options.once(),
                 Long.toUnsignedString(position.seq()),
                 position.unarchivedFiles(),
-                AgentStatuses.STORE_VERSION_LINE,
-                ArchiveStore.VERSION,
                 AgentStatuses.KEEPS_CATALOG,
                 work != null && options.catalogMs() > 0);
     }

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
-import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -55,14 +54,7 @@ final class PackShrinker {
 
     private long groupBytes;
     private int groupObjects;
-    private Mode mode;
-    private boolean announced;
-
-    private enum Mode {
-        UNCHECKED,
-        ON,
-        OFF
-    }
+    private boolean enabled;
 
     /** The new locations of the copies in a pack, by their old offsets. */
     private record MoveList(String pack, SortedMap<Long, CopyLocation.Part> locations) {}
@@ -87,7 +79,7 @@ final class PackShrinker {
         this.report = report;
         this.now = now;
         this.dryRun = dryRun;
-        this.mode = allowed ? Mode.UNCHECKED : Mode.OFF;
+        this.enabled = allowed;
     }
 
     private static CopyLocation.Part part(CopyLocation location) {
@@ -105,7 +97,7 @@ final class PackShrinker {
      *     killed
      */
     void offer(Pack pack, boolean hasMoved) throws FsException, IOException {
-        if (hasMoved && isEnabled() && isCopied(pack)) {
+        if (hasMoved && enabled && isCopied(pack)) {
             deletions.add(pack.deletion());
             // An earlier prune has already copied this pack's needed objects. Delete it now, before they can be moved
             // again.
@@ -123,22 +115,6 @@ final class PackShrinker {
                 similar.clear();
             }
         }
-    }
-
-    private boolean isEnabled() throws IOException {
-        if (mode == Mode.UNCHECKED) {
-            mode = Mode.ON;
-            for (AgentStatuses.Status status : store.statuses().list()) {
-                if (status.mayStillRun(now) && !status.supportsVersion(ArchiveStore.MOVES_VERSION)) {
-                    report.line("packs are not shrunk: the agent " + status.agent()
-                            + " runs an older version of ScoutFS and"
-                            + " would not find the moved contents; upgrade it, and prune again an hour later");
-                    mode = Mode.OFF;
-                    break;
-                }
-            }
-        }
-        return mode == Mode.ON;
     }
 
     private boolean isCopied(Pack pack) throws IOException {
@@ -176,28 +152,15 @@ final class PackShrinker {
         group.clear();
         groupBytes = 0;
         groupObjects = 0;
-        if (packs.isEmpty() || !isEnabled()) {
+        if (packs.isEmpty() || !enabled) {
             return;
         }
         // Pending deletions come first, because they free space without needing any.
         deletions.flush();
-        for (Pack pack : dryRun ? announce(packs) : move(packs)) {
+        for (Pack pack : dryRun ? packs : move(packs)) {
             deletions.add(pack.deletion());
         }
         deletions.flush();
-    }
-
-    private List<Pack> announce(List<Pack> packs) {
-        if (store.version() < ArchiveStore.MOVES_VERSION && !announced) {
-            report.line("would raise" + describeVersionRaise());
-        }
-        announced = true;
-        return packs;
-    }
-
-    private String describeVersionRaise() {
-        return " the store " + store.location() + " to version " + ArchiveStore.MOVES_VERSION
-                + " in order to shrink packs; older versions of ScoutFS refuse such a store";
     }
 
     /**
@@ -216,7 +179,7 @@ final class PackShrinker {
             }
         } catch (IOException e) {
             store.checkPresent();
-            mode = Mode.OFF;
+            enabled = false;
             report.problem(
                     "packs are not shrunk, since a new pack could not be written and read back: " + Reason.of(e));
             ObjectStorage.Info written = locations.isEmpty()
@@ -239,10 +202,6 @@ final class PackShrinker {
         // Stop if another prune has taken over the store: it may have listed other locations for these packs, and
         // removed the new pack.
         deletions.check();
-        if (store.version() < ArchiveStore.MOVES_VERSION) {
-            store.raiseVersion(ArchiveStore.MOVES_VERSION);
-            report.line("raised" + describeVersionRaise());
-        }
         Iterator<CopyLocation> to = locations.iterator();
         List<MoveList> lists = new ArrayList<>();
         for (Pack pack : copied) {
@@ -272,7 +231,7 @@ final class PackShrinker {
             }
             return listed;
         } catch (RejectedObjectException e) {
-            mode = Mode.OFF;
+            enabled = false;
             report.problem("packs are not shrunk: " + e.getMessage());
             return List.of();
         }

@@ -27,7 +27,6 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.roster.Role;
 import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -101,7 +100,6 @@ public final class Retirement {
     public Result run() throws FsException, IOException, InterruptedException {
         Ownership.requireOwner(volume, List.of(store, heir));
         context.stores().settings().requireKeyCopy(heir);
-        requireNoOlderAgent();
         requireTemporarySpace();
         try (ObjectStorage.Held _ = lock(store);
                 ObjectStorage.Held _ = lock(heir);
@@ -131,7 +129,6 @@ public final class Retirement {
             if (result.failed == 0) {
                 requireAllRead();
                 requireSameStores();
-                requireNoOlderAgent();
                 setStoreState(KnownStore.State.RETIRED);
                 Handover.takeFromVolume(volume, store);
             }
@@ -172,21 +169,6 @@ public final class Retirement {
         }
     }
 
-    /** Throws if an older agent may be running. It ignores the settings, and may take the store's lock at any time. */
-    private void requireNoOlderAgent() throws FsException, IOException {
-        for (AgentStatuses.Status status : store.statuses().list()) {
-            if (!status.supportsVersion(ArchiveStore.VERSION)
-                    && ArchiveProgress.mayRun(status.values(), context.nowSeconds())) {
-                throw new FsException(
-                        Errno.EBUSY,
-                        "the agent " + status.agent()
-                                + " runs an older version of ScoutFS, and would keep archiving into "
-                                + store.location(),
-                        new Advice("upgrade it; if it has ended, repeat this command in ten minutes"));
-            }
-        }
-    }
-
     private static ObjectStorage.Held lock(ArchiveStore of) throws FsException, IOException {
         ObjectStorage.Held held = of.storage().tryLock(PruneLock.NAME);
         if (held == null) {
@@ -223,7 +205,6 @@ public final class Retirement {
             }
             return next;
         });
-        String _ = StoredRules.keep(volume);
         context.stores().writeSettings(volume, log);
     }
 

@@ -154,7 +154,7 @@ public final class StoredRules {
         return stored.startsWith(WRAPPER) ? stored.substring(WRAPPER.length()).replaceAll("([\r\n])#", "$1") : stored;
     }
 
-    public static boolean hasShellPatterns(String value) {
+    private static boolean hasShellPatterns(String value) {
         return "shell".equals(words(value).get("patterns"));
     }
 

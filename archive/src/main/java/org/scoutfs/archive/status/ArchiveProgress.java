@@ -211,7 +211,7 @@ public record ArchiveProgress(
     }
 
     /** Returns whether the agent with this status may still be running. */
-    public static boolean mayRun(Map<String, String> reported, long nowSeconds) {
+    static boolean mayRun(Map<String, String> reported, long nowSeconds) {
         return !"true".equals(reported.get("once")) && nowSeconds - reportTime(reported) < FRESH_SECONDS;
     }
 

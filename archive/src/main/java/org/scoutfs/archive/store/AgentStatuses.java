@@ -15,9 +15,6 @@ import org.scoutfs.libc.NameText;
  * a name and a value. Thread-safe.
  */
 public final class AgentStatuses {
-    /** The name of the status line with the highest store version that the agent supports. Older agents omit it. */
-    public static final String STORE_VERSION_LINE = "store_version";
-
     /** The name of the status line that says whether the agent adds states to the catalog when it archives. */
     public static final String KEEPS_CATALOG = "keeps_catalog";
 
@@ -32,9 +29,6 @@ public final class AgentStatuses {
 
     private static final String FOLDER = "status/";
     private static final long FORMER_SECONDS = TimeUnit.DAYS.toSeconds(1);
-
-    /** An agent that has written its status within this time may still be running. */
-    private static final long REPORTED_SECONDS = 3600;
 
     private final ObjectStorage storage;
     private final RecentUses uses;
@@ -54,21 +48,6 @@ public final class AgentStatuses {
                     .map(line -> line.split(" ", 2))
                     .forEach(words -> values.putIfAbsent(words[0], words[words.length - 1]));
             return values;
-        }
-
-        /** Whether the agent supports the given store version. Only meaningful for version 4 and later. */
-        public boolean supportsVersion(int version) {
-            String latest = values().getOrDefault(STORE_VERSION_LINE, "");
-            return latest.matches("\\d{1,9}") && Integer.parseInt(latest) >= version;
-        }
-
-        /**
-         * Whether the status is so recent that the agent may still be running.
-         *
-         * @param nowSeconds the current time by the clock of the store
-         */
-        public boolean mayStillRun(long nowSeconds) {
-            return nowSeconds - modifiedSeconds < REPORTED_SECONDS;
         }
     }
 

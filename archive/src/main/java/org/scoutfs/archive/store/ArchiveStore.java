@@ -48,9 +48,6 @@ public final class ArchiveStore implements AutoCloseable {
     /** The version of the stores that this program makes, and to which it {@linkplain #raiseVersion raises} others. */
     public static final int VERSION = 8;
 
-    /** The first store version in which prune may {@linkplain MovedObjects move} copies to other packs. */
-    public static final int MOVES_VERSION = 4;
-
     /**
      * The name of the record attribute for stores with the layout {@code files}. The others append their id, so that a
      * file can have records for several stores.
@@ -567,10 +564,6 @@ public final class ArchiveStore implements AutoCloseable {
     boolean raiseUnlessUnknownToAnAgent(int version) throws IOException {
         raiseVersion();
         return true;
-    }
-
-    public void raiseVersion(int version) throws IOException {
-        raiseVersion();
     }
 
     private void updateHeader(UnaryOperator<StoreHeader> change) throws IOException {

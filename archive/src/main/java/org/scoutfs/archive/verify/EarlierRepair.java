@@ -99,9 +99,8 @@ final class EarlierRepair {
         try (ObjectStorage.Held lock = store.storage().tryLock(PruneLock.NAME)) {
             if (lock == null) {
                 failure = "a prune, a retire or another repair works on the store; repeat this command afterwards";
-            } else if (!store.rewrite(sound, clock.wallTime().seconds())) {
-                failure = "an older agent would not find it in a new pack; upgrade that agent, and"
-                        + " repeat this command an hour later";
+            } else {
+                store.rewrite(sound, clock.wallTime().seconds());
             }
         } catch (IOException e) {
             store.checkPresent();

@@ -377,8 +377,6 @@ class LateProcessTest {
         f.agent.store().giveTo(77);
         assertThatThrownBy(() -> Handover.takeFromVolume(f.volume, f.store))
                 .isInstanceOf(StoreGivenAwayException.class);
-        assertThatThrownBy(() -> f.store.raiseVersion(ArchiveStore.VERSION))
-                .isInstanceOf(StoreGivenAwayException.class);
         assertThat(f.agent.store().fsid()).isEqualTo(77);
     }
 

@@ -67,7 +67,6 @@ class PruneTest {
         assertThat(result.states()).isOne();
         f.assertNothingIsLost();
         assertThat(f.names("tables/")).hasSize(version == 1 ? 0 : 2);
-        assertThat(f.store.version()).isEqualTo(version);
         assertThat(f.output()).startsWith("cut-off: objects written after 1970-01-");
     }
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.verify.Verifier;
@@ -49,8 +48,7 @@ class RepackTest {
                 .matches("removed 16 objects, \\d+ bytes; kept 4; moved 4 into fuller packs");
         assertThat(f.names("packs/")).hasSize(1).doesNotContain(pack);
         assertThat(f.place(inos.getFirst()).object()).isEqualTo(pack);
-        assertThat(f.store.version()).isEqualTo(4);
-        assertThat(f.output().contains("raised the store")).isEqualTo(version == 3);
+        assertThat(f.store.version()).isEqualTo(ArchiveStore.VERSION);
         assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 4");
         f.assertNothingIsLost();
 
@@ -93,18 +91,6 @@ class RepackTest {
     }
 
     @Test
-    void anAgentOfAnEarlierReleasePreventsIt() throws Exception {
-        make(dir, 3);
-        f.store.statuses().save("old", "time 1\n");
-        assertThat(f.prune().moved()).isZero();
-        assertThat(f.store.version()).isEqualTo(3);
-        assertThat(f.output()).contains("the agent old runs an older version of ScoutFS");
-        f.pass(DAY);
-        f.store.statuses().save("new", AgentStatuses.STORE_VERSION_LINE + " 4\n");
-        assertThat(f.prune().moved()).isEqualTo(4);
-    }
-
-    @Test
     void theSpareOfADamagedCopyMovesWithoutAnAlert() throws Exception {
         f = new PruneFixture(dir, 4);
         inos = f.archived(10, 10_000);
@@ -135,7 +121,6 @@ class RepackTest {
         f.flipByte(pack, 0);
         assertThat(f.run(0, 0, false).problems()).isOne();
         assertThat(f.names("packs/")).containsExactly(pack);
-        assertThat(f.store.version()).isEqualTo(3);
     }
 
     @Test
@@ -148,7 +133,6 @@ class RepackTest {
         };
         assertThat(f.run(0, 0, false).problems()).isOne();
         assertThat(f.names("packs/")).containsExactly(pack);
-        assertThat(f.store.version()).isEqualTo(3);
         f.assertNothingIsLost();
     }
 

@@ -49,8 +49,6 @@ import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.StoredBytes;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.AgentStatuses;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.verify.Verifier;
@@ -319,23 +317,6 @@ class RetirementTest {
         });
     }
 
-    @Test
-    void anAgentOfAnEarlierReleaseStopsItBeforeAnythingChanges() throws Exception {
-        f.run(() -> {
-            f.add(A, B);
-            f.store(A)
-                    .statuses()
-                    .save(
-                            "earlier",
-                            "time " + v.now() + "\narchives false\n" + AgentStatuses.STORE_VERSION_LINE + " 4\n");
-
-            assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("older version");
-            assertThat(state(A)).isEqualTo(KnownStore.State.ACTIVE);
-            v.pause(600);
-            assertThat(retire(A, B).failed()).isZero();
-        });
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aStoreIsNotRetiredWhileTheStatesOfAnotherCannotBeRead(boolean hangs) throws Exception {
@@ -527,10 +508,7 @@ class RetirementTest {
             v.awaitCopies(v.create("/f", 100), A, B);
             f.store(A)
                     .statuses()
-                    .save(
-                            "dead",
-                            "time " + (v.now() + 3600) + "\narchives true\nstore_version " + ArchiveStore.VERSION
-                                    + "\n");
+                    .save("dead", "time " + (v.now() + 3600) + "\narchives true\n");
 
             retire(A, B);
 

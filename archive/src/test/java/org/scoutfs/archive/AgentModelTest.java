@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
@@ -54,7 +55,13 @@ class AgentModelTest {
                     case 2 -> f.archiver().pass(false);
                     case 3 -> f.release(pick(f, random));
                     case 4 -> read(f, random);
-                    default -> f.releaser().walk().releaseInOrder(0, random.nextInt(10) * 4096L);
+                    default -> {
+                        Releaser releaser = f.releaser();
+                        releaser.releaseAll(
+                                releaser.statuses().read(List.copyOf(f.volume.inodes.keySet())),
+                                _ -> 0,
+                                random.nextInt(10) * 4096L);
+                    }
                 }
             } catch (RuntimeException e) {
                 // the next step starts another agent

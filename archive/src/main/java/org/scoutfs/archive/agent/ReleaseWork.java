@@ -4,17 +4,14 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.release.AgedFiles;
 import org.scoutfs.archive.release.HeldUp;
 import org.scoutfs.archive.release.LastingCopies;
 import org.scoutfs.archive.release.OnlineFiles;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.release.ReleaseRequests;
-import org.scoutfs.archive.release.ReleaseWalk;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
@@ -32,7 +29,7 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Releases files on the request of users, by age, and to free space. The candidates come from indexes that a
- * {@link ReviewWork} maintains; a volume of format version 1 has none, and is walked instead. Not thread-safe.
+ * {@link ReviewWork} maintains. Not thread-safe.
  */
 final class ReleaseWork {
     private static final long SCAN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -59,11 +56,10 @@ final class ReleaseWork {
     private final AgentLog log;
     private final BooleanSupplier stop;
     private final Pressure pressure;
-    private final AgedFiles aged;
-    private final ReleaseWalk walk;
-
-    /** The components that work with indexes. Null on a volume without indexes. */
-    private final @Nullable Indexed indexed;
+    private final RuleBook book;
+    private final ReviewWork review;
+    private final OnlineFiles online;
+    private final ReleaseRequests requests;
 
     private long nextAgeNanos;
     private long nextSpaceNanos;
@@ -83,8 +79,6 @@ final class ReleaseWork {
     /** What this agent has last written into the mark {@link HeldUp}. */
     private String published = "";
 
-    private record Indexed(RuleBook book, ReviewWork review, OnlineFiles online, ReleaseRequests requests) {}
-
     ReleaseWork(ArchiveContext context, Releaser releaser, AgentOptions options) throws FsException {
         this.volume = context.volume();
         this.stores = context.stores();
@@ -96,16 +90,10 @@ final class ReleaseWork {
         this.log = context.log();
         this.stop = context.stop();
         this.pressure = context.pressure();
-        this.aged = new AgedFiles(releaser, clock, policy.afterSeconds(), AgedFiles.MAX_REMEMBERED);
-        this.walk = releaser.walk();
-        RuleBook book = releaser.statuses().book();
-        this.indexed = book == null
-                ? null
-                : new Indexed(
-                        book,
-                        new ReviewWork(context, book, options),
-                        new OnlineFiles(releaser, book, policy, clock),
-                        new ReleaseRequests(releaser, book));
+        this.book = releaser.statuses().book();
+        this.review = new ReviewWork(context, book, options);
+        this.online = new OnlineFiles(releaser, book, policy, clock);
+        this.requests = new ReleaseRequests(releaser, book);
         long now = clock.nanoTime();
         this.nextAgeNanos = now;
         this.nextSpaceNanos = now;
@@ -130,11 +118,11 @@ final class ReleaseWork {
         // A review of marks takes cluster locks from writing hosts, so it runs early only if programs wait for space
         // and no files to release are left.
         boolean needed = pressure.isUrgent() && fellShort;
-        if (indexed == null || !options.once() && !indexed.review.isBehind() && !needed && !isDue(nextReviewNanos)) {
+        if (!options.once() && !review.isBehind() && !needed && !isDue(nextReviewNanos)) {
             return false;
         }
         nextReviewNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.intervalMs());
-        return indexed.review.reviewChanges();
+        return review.reviewChanges();
     }
 
     /**
@@ -142,9 +130,7 @@ final class ReleaseWork {
      * reviews.
      */
     void standBy() {
-        if (indexed != null) {
-            indexed.review.reset();
-        }
+        review.reset();
     }
 
     /**
@@ -152,15 +138,12 @@ final class ReleaseWork {
      * release files or exclude them from a store.
      */
     boolean needsReview() throws FsException {
-        return indexed != null
-                && (policy.byAge()
-                        || policy.hasWatermarks()
-                        || !indexed.book.rules().id().equals(Rules.NONE.id()));
+        return policy.byAge() || policy.hasWatermarks() || !book.rules().id().equals(Rules.NONE.id());
     }
 
     /** Whether files are being reviewed or checked, and so may soon be released. Thread-safe. */
     boolean isBusy() {
-        return releaser.isChecking() || indexed != null && indexed.review.isBehind();
+        return releaser.isChecking() || review.isBehind();
     }
 
     /** Whether work is left, so that {@link #release} should be called again at once. */
@@ -169,8 +152,7 @@ final class ReleaseWork {
     }
 
     private boolean isInRound() {
-        return indexed != null
-                && (indexed.review.isBehind() || indexed.online.isInRound() || indexed.requests.isInRound());
+        return review.isBehind() || online.isInRound() || requests.isInRound();
     }
 
     /**
@@ -179,19 +161,14 @@ final class ReleaseWork {
      * @param all if true, releases every eligible file before it returns; if false, does only the work that is due now
      */
     void release(boolean all) throws FsException, IOException {
-
         long before = log.get(AgentCount.BYTES_RELEASED);
         madeRoom = false;
         boolean lacksRoom;
         try {
-            if (indexed == null) {
-                walkAged(all);
-            } else {
-                if (!options.dryRun()) {
-                    serveRequests(indexed.requests, all);
-                }
-                releaseAged(indexed, all);
+            if (!options.dryRun()) {
+                serveRequests(all);
             }
+            releaseAged(all);
             commit(before);
             before = log.get(AgentCount.BYTES_RELEASED);
             Volume.Space space = volume.space();
@@ -240,7 +217,7 @@ final class ReleaseWork {
         return !stop.getAsBoolean() && (all || !isDue(startNanos + TURN_NANOS));
     }
 
-    private void serveRequests(ReleaseRequests requests, boolean all) throws FsException, IOException {
+    private void serveRequests( boolean all) throws FsException, IOException {
         long start = clock.nanoTime();
         long before = log.get(AgentCount.FILES_RELEASED);
         if (all || isDue(nextRequestsNanos)) {
@@ -257,10 +234,10 @@ final class ReleaseWork {
         }
     }
 
-    private void releaseAged(Indexed index, boolean all) throws FsException, IOException {
+    private void releaseAged( boolean all) throws FsException, IOException {
         long start = clock.nanoTime();
-        if (all || isDue(nextAgeNanos) && !index.online.isInRound()) {
-            long shortest = Stream.concat(Stream.of(Rule.DEFAULT), index.book.rules().all().stream())
+        if (all || isDue(nextAgeNanos) && !online.isInRound()) {
+            long shortest = Stream.concat(Stream.of(Rule.DEFAULT), book.rules().all().stream())
                     .mapToLong(rule -> rule.releaseAfter(policy.afterSeconds()))
                     .min()
                     .orElseThrow();
@@ -269,16 +246,16 @@ final class ReleaseWork {
                 return;
             }
             if (TimeUnit.SECONDS.toNanos(shortest) < SCAN_NANOS) {
-                index.review.publish();
+                review.publish();
             }
-            index.online.beginRound();
+            online.beginRound();
         }
-        while (index.online.isInRound() && shouldContinue(start, all)) {
-            index.online.releaseAged();
+        while (online.isInRound() && shouldContinue(start, all)) {
+            online.releaseAged();
             log.progress("released " + Counted.of(log.get(AgentCount.FILES_RELEASED), "file"));
         }
         if (options.dryRun()) {
-            index.online.releaseUnreviewed(ReviewPosition.read(volume).next(), -1);
+            online.releaseUnreviewed(ReviewPosition.read(volume).next(), -1);
         }
     }
 
@@ -289,45 +266,25 @@ final class ReleaseWork {
                 Math.min(SCAN_NANOS, TimeUnit.SECONDS.toNanos(ageSeconds)));
     }
 
-    private void walkAged(boolean all) throws FsException, IOException {
-        if (!policy.byAge() || !all && !isDue(nextAgeNanos)) {
-            return;
-        }
-        nextAgeNanos = clock.nanoTime() + pauseNanos(policy.afterSeconds());
-        boolean done = aged.release();
-        while (all && !done && !stop.getAsBoolean()) {
-            done = aged.release();
-        }
-        if (!done) {
-            nextAgeNanos = clock.nanoTime();
-        }
-    }
-
     /** Releases files to free {@code excess} bytes. Returns the number of bytes freed. */
     private long releaseForSpace(Volume.Space space, long excess) throws FsException, IOException {
-        long freed;
-        if (indexed == null) {
-            releaser.loadUses();
-            freed = walk.releaseInOrder(policy.keepSeconds(), excess);
-        } else {
-            indexed.review.publish();
-            long keepSeconds =
-                    policy.keepYields() && pressure.isUrgent() && pressure.knowsUses() ? 0 : policy.keepSeconds();
-            freed = indexed.online.releaseForSpace(excess, keepSeconds);
-            // Files in use, and then files that lack a copy, go only if no others give what is asked for.
-            long needed = pressure.isDemanded()
-                    ? Math.min(excess, Math.max(ArchiveStore.PART_BYTES, pressure.demandedBytes()))
-                    : 0;
-            if (freed < needed && (policy.keepYields() || policy.keepSeconds() == 0 || pressure.isUrgent())) {
-                freed += releaser.releaseBehindReaders(excess - freed);
-            }
-            if (freed < needed) {
-                freed += indexed.online.releaseLastResort(excess - freed, keepSeconds);
-            }
-            if (options.dryRun() && freed < excess) {
-                freed += indexed.online.releaseUnreviewed(
-                        ReviewPosition.read(volume).next(), excess - freed);
-            }
+        review.publish();
+        long keepSeconds =
+                policy.keepYields() && pressure.isUrgent() && pressure.knowsUses() ? 0 : policy.keepSeconds();
+        long freed = online.releaseForSpace(excess, keepSeconds);
+        // Files in use, and then files that lack a copy, go only if no others give what is asked for.
+        long needed = pressure.isDemanded()
+                ? Math.min(excess, Math.max(ArchiveStore.PART_BYTES, pressure.demandedBytes()))
+                : 0;
+        if (freed < needed && (policy.keepYields() || policy.keepSeconds() == 0 || pressure.isUrgent())) {
+            freed += releaser.releaseBehindReaders(excess - freed);
+        }
+        if (freed < needed) {
+            freed += online.releaseLastResort(excess - freed, keepSeconds);
+        }
+        if (options.dryRun() && freed < excess) {
+            freed += online.releaseUnreviewed(
+                    ReviewPosition.read(volume).next(), excess - freed);
         }
         // If too little was freed, pause longer: the other files may not be released yet, or are not reviewed.
         nextSpaceNanos = clock.nanoTime() + (freed < excess && !isInRound() ? SCAN_NANOS : pauseNanos(0));

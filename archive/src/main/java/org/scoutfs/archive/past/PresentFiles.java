@@ -2,11 +2,9 @@ package org.scoutfs.archive.past;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -46,23 +44,16 @@ interface PresentFiles {
 
             @Override
             public Set<Long> existing(List<Long> inos, Asker asker) throws FsException {
-                VolumeIndexes indexes = volume.indexes();
-                return indexes == null ? allocated(volume, inos) : owned(indexes, inos, asker);
+                return owned(volume.indexes(), inos, asker);
             }
 
             @Override
             public boolean exists(long ino) throws FsException {
-                VolumeIndexes indexes = volume.indexes();
-                return indexes != null
-                        && !indexes.facts(List.of(ino), false, (_, _) -> {}).isEmpty();
+                return !volume.indexes().facts(List.of(ino), false, (_, _) -> {}).isEmpty();
             }
 
             @Override
             public @Nullable Set<Long> changedSince(CatalogState state) throws FsException, IOException {
-                VolumeIndexes indexes = volume.indexes();
-                if (indexes == null) {
-                    return null;
-                }
                 volume.sync();
                 try (CommittedChanges changes = volume.changes()) {
                     long[] inos = changes == null
@@ -72,7 +63,7 @@ interface PresentFiles {
                         return null;
                     }
                     Set<Long> changed = LongStream.of(inos).boxed().collect(Collectors.toCollection(HashSet::new));
-                    changed.addAll(indexes.directoriesAbove(changed));
+                    changed.addAll(volume.indexes().directoriesAbove(changed));
                     return changed;
                 } catch (FsException e) {
                     problems.accept("cannot read the last changes, so 'deleted' takes longer: " + Reason.of(e));
@@ -91,24 +82,6 @@ interface PresentFiles {
         for (FileFacts file : indexes.facts(inos, false, (ino, _) -> present.add(ino))) {
             if (asker.privileged() || file.stat().uid() == asker.uid()) {
                 present.add(file.ino());
-            }
-        }
-        return present;
-    }
-
-    /**
-     * Returns the inodes that are allocated. This is for volumes of format version 1, which provide no
-     * {@link FileFacts}. The files are not opened, because some may be FIFOs.
-     */
-    private static Set<Long> allocated(Volume volume, List<Long> inos) throws FsException {
-        Set<Long> present = new HashSet<>();
-        long[] group = {};
-        for (long ino : new TreeSet<>(inos)) {
-            if (group.length == 0 || ino > group[group.length - 1]) {
-                group = volume.group(ino);
-            }
-            if (Arrays.binarySearch(group, ino) >= 0) {
-                present.add(ino);
             }
         }
         return present;

@@ -122,8 +122,7 @@ public final class DamagedCopies {
             String name = markName(store.id());
             // Skip an unchanged mark. Setting it changes the inode, so each failed read would cause a new state of the
             // catalog, which is then written to tape.
-            if (indexes != null
-                    && indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
+            if (indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
                             .noneMatch(file -> Objects.equals(file.attribute(name), value))) {
                 indexes.change(List.of(new AttributeChange(ino, name, value)), (_, _) -> {});
             }

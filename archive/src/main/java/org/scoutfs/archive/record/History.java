@@ -269,9 +269,7 @@ public final class History {
         boolean dated = token.matches();
         RecordCheck check = new RecordCheck(volume, store);
         Set<Long> lost = check.checkSince(
-                dated && volume.indexes() != null
-                        ? Long.parseLong(token.group(1))
-                        : stored.position().seq(),
+                dated ? Long.parseLong(token.group(1)) : stored.position().seq(),
                 dated ? Long.parseLong(token.group(2)) - SKEW_SECONDS : 0,
                 stored.position().again(),
                 host.threads());

@@ -66,12 +66,9 @@ public final class RecordCheck {
         Deque<Future<List<FileFacts>>> reading = new ArrayDeque<>();
         try {
             for (SeqEntry next = new SeqEntry(seq, 0); ; ) {
-                List<SeqEntry> batch =
-                        indexes == null ? volume.changed(next, BATCH) : indexes.changedInodes(next, BATCH);
+                List<SeqEntry> batch = indexes.changedInodes(next, BATCH);
                 List<Long> inos = batch.stream().map(SeqEntry::ino).toList();
-                if (indexes == null) {
-                    dropped.addAll(check(inos));
-                } else if (!inos.isEmpty()) {
+                if (!inos.isEmpty()) {
                     reading.add(startReading(indexes, inos, threads));
                 }
                 while (reading.size() > (inos.size() < BATCH ? 0 : BATCHES_AHEAD)) {

@@ -2,7 +2,6 @@ package org.scoutfs.archive.release;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -15,13 +14,12 @@ import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /**
- * Keeps a volume working on which a release without {@link Setting#MIN_COPIES} has released files onto one copy: it
- * gets the value 1, as {@link MinCopies#UNDECIDED}. That ends when it has enough stores.
+ * Keeps a volume working that has no {@link Setting#MIN_COPIES}, and whose files were released onto one copy: it gets
+ * the value 1, as {@link MinCopies#UNDECIDED}. That ends when it has enough stores.
  */
 public final class CopiesUpgrade {
     /** A volume without totals that has more files than this is assumed to have released ones. */
@@ -60,17 +58,16 @@ public final class CopiesUpgrade {
         }
     }
 
-    private static boolean hasEnoughStores(ArchiveContext context, @Nullable RuleBook book) throws FsException {
+    private static boolean hasEnoughStores(ArchiveContext context, RuleBook book) throws FsException {
         LastingCopies copies =
                 new LastingCopies(context.stores(), context.stores().wanted(context.volume()));
-        return Stream.concat(Stream.of(Rule.DEFAULT), book == null ? Stream.empty() : book.rules().all().stream())
+        return Stream.concat(Stream.of(Rule.DEFAULT), book.rules().all().stream())
                 .filter(rule -> rule.archives() && rule.releases() && !rule.lacksStore())
                 .allMatch(copies::sufficeByDefault);
     }
 
     private static boolean hasReleased(Volume volume, FileStatuses statuses) throws FsException {
-        VolumeIndexes indexes = statuses.indexes();
-        ContentSums sums = indexes == null ? null : ContentSums.read(volume, indexes);
+        ContentSums sums = ContentSums.read(volume, statuses.indexes());
         if (sums != null && sums.offlineBytes() > 0) {
             return true;
         }

@@ -27,7 +27,6 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.review.ContentSums;
 import org.scoutfs.archive.rules.Rule;
-import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.Stub;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.transfer.Ahead;
@@ -152,11 +151,6 @@ public final class Releaser {
         this.committedNanos = context.clock().nanoTime();
     }
 
-    /** Returns a walk that finds the files to release on a volume without indexes. */
-    public ReleaseWalk walk() {
-        return new ReleaseWalk(volume, this, log);
-    }
-
     public FileStatuses statuses() {
         return statuses;
     }
@@ -187,7 +181,7 @@ public final class Releaser {
      * Loads the times at which other processes have staged files. Each store has all these times, so a store that is
      * down is skipped.
      */
-    public void loadUses() throws IOException {
+    void loadUses() throws IOException {
         for (ArchiveStore store : stores.all()) {
             try {
                 if (!stores.isDown(store)) {
@@ -525,10 +519,7 @@ public final class Releaser {
                 marks.addAll(ContentSums.offline(file.facts(), file.state().offline() + result.blocks));
             }
         }
-        RuleBook book = statuses.book();
-        if (book != null && !marks.isEmpty()) {
-            book.indexes().change(marks, book::reportFailure);
-        }
+        statuses.indexes().change(marks, statuses.book()::reportFailure);
         return late;
     }
 

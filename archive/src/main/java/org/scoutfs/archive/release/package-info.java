@@ -1,10 +1,9 @@
 /**
  * Releasing: frees the space on the data device of files whose copies are durable and sound.
  *
- * <p>{@code OnlineFiles}, {@code ReleaseRequests} and {@code NamedReleases} find the candidates; on a volume of format
- * version 1, {@code ReleaseWalk} and {@code AgedFiles} do. Every release goes through {@code Releaser}, and every file
- * must have enough {@code LastingCopies} and pass {@code CopyCheck}. The same holds for the {@code ReadParts} of files
- * that programs are still reading.
+ * <p>{@code OnlineFiles}, {@code ReleaseRequests} and {@code NamedReleases} find the candidates. Every release goes
+ * through {@code Releaser}, and every file must have enough {@code LastingCopies} and pass {@code CopyCheck}. The same
+ * holds for the {@code ReadParts} of files that programs are still reading.
  */
 @NullMarked
 package org.scoutfs.archive.release;

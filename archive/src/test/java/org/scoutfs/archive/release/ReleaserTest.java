@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,44 +111,6 @@ class ReleaserTest {
         long ino = archived(5000);
         f.volume.inode(ino).executed = true;
         assertThat(f.release(ino)).isEqualTo(Outcome.EXECUTED);
-    }
-
-    @Test
-    void theLeastRecentlyChangedGoFirstAndNoMoreThanNeeded() throws Exception {
-        List<Long> inos = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            inos.add(archived(4096 * (i + 1)));
-        }
-        f.volume.write(inos.get(0), bytes(7, 4096));
-        f.archiver().pass(false);
-        touch(inos.get(0));
-        f.clock.pass(10);
-        // the order is 1, 2, 3, 0 with 2, 3, 4 and 1 blocks
-        assertThat(f.releaser().walk().releaseInOrder(0, 3 * 4096)).isEqualTo(5 * 4096);
-        assertThat(inos.stream().map(this::isReleased)).containsExactly(false, true, true, false);
-    }
-
-    @Test
-    void goesOnWhereItEndedAndThenFromTheBeginning() throws Exception {
-        List<Long> inos = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
-            inos.add(archived(4000 + i));
-        }
-        List<Long> opened = new ArrayList<>();
-        f.volume.meanwhile = (call, ino) -> {
-            if (call == FakeVolume.Call.RELEASE || call == FakeVolume.Call.STATE) {
-                opened.add(ino);
-            }
-        };
-        ReleaseWalk releaser = f.releaser().walk();
-        assertThat(releaser.releaseInOrder(0, 3 * 4096)).isEqualTo(3 * 4096);
-        f.staging().stageNow(inos.get(1));
-        opened.clear();
-        assertThat(releaser.releaseInOrder(0, 4096)).isEqualTo(4096);
-        assertThat(opened).containsOnly(inos.get(3));
-        // the one that came back is found when the end is reached
-        assertThat(releaser.releaseInOrder(0, 1000 * 4096)).isEqualTo(3 * 4096);
-        assertThat(inos).allMatch(this::isReleased);
     }
 
     @Test

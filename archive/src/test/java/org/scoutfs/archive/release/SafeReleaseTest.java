@@ -155,7 +155,10 @@ class SafeReleaseTest {
 
         bucket.durable = true;
         bucket.unreadable = f.record(first).location().object()::equals;
-        assertThat(releaser(false).walk().releaseInOrder(0, Long.MAX_VALUE)).isEqualTo(3 << 20);
+        Releaser releaser = releaser(false);
+        assertThat(releaser.releaseHere(releaser.statuses().read(List.of(first, second))))
+                .extracting(Releaser.Result::outcome)
+                .containsExactly(Releaser.Outcome.REFUSED, Releaser.Outcome.RELEASED);
         assertThat(f.log.troubles().of(ArchiveTrouble.RELEASING)).containsExactly(first);
     }
 

@@ -45,15 +45,6 @@ public final class UsageCommand extends BulkCommand {
             description = "Show a sum for each directory, project or owner. The default is directory.")
     private By by = By.DIRECTORY;
 
-    @Option(
-            names = "--quota-totals",
-            description = "Print nothing, and keep the sums of all users and projects as totals for quota rules. Totals"
-                    + " 1.UID.0 and 2.PROJECT.0 have the bytes, 1.UID.1 and 2.PROJECT.1 the number of files and"
-                    + " directories. 'scoutfs quota run' keeps them without a walk.")
-    private boolean quotaTotals;
-
-    private final QuotaTotals totals = new QuotaTotals();
-
     /** Of the directories on the way that are shown, or of DIR if others are asked for. */
     private final Deque<UsageRow> shown = new ArrayDeque<>();
 
@@ -64,9 +55,7 @@ public final class UsageCommand extends BulkCommand {
 
     @Override
     void run() throws FsException {
-        if (!quotaTotals) {
-            decoration(UsageRow.HEADING.formatted("FILES", "DIRECTORIES", "SIZE", "ONLINE", "OFFLINE", by));
-        }
+        decoration(UsageRow.HEADING.formatted("FILES", "DIRECTORIES", "SIZE", "ONLINE", "OFFLINE", by));
         shown.push(new UsageRow(by, directory));
         try (VolumeDirectory tree = new VolumeDirectory(directory)) {
             tree.walk(BulkOrder.SURVEY, new byte[0], this, answer -> {
@@ -74,15 +63,7 @@ public final class UsageCommand extends BulkCommand {
                 done(answer.entries().size());
             });
         }
-        if (isStopped()) {
-            return;
-        }
-        if (quotaTotals) {
-            if (hasFailed()) {
-                throw new FsException(Errno.EIO, "the totals stay as they were, since some files could not be counted");
-            }
-            totals.store(directory);
-        } else {
+        if (!isStopped()) {
             (by == By.DIRECTORY ? shown : sums.values()).forEach(this::row);
         }
     }
@@ -114,14 +95,10 @@ public final class UsageCommand extends BulkCommand {
 
     /** Of the directory where the walk is. */
     private boolean hasOwnRow() {
-        return !quotaTotals && by == By.DIRECTORY && names.size() <= depth;
+        return by == By.DIRECTORY && names.size() <= depth;
     }
 
     private void add(FileStat stat) {
-        if (quotaTotals) {
-            totals.add(stat);
-            return;
-        }
         UsageRow row = switch (by) {
             case DIRECTORY -> shown.element();
             case PROJECT -> sum(stat.project());

@@ -71,15 +71,6 @@ final class UsageRow implements Row {
         }
     }
 
-    long bytes() {
-        return get(BYTES);
-    }
-
-    /** Files and directories. */
-    long count() {
-        return get(FILES) + get(DIRECTORIES);
-    }
-
     private long get(int field) {
         return sum(whole[field], Math.round(rest[field]));
     }

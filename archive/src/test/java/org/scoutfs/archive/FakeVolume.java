@@ -21,14 +21,18 @@ import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.bulk.FileRequest;
+import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
+import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.device.Access;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.fs.ArchiveContents.WaitingProgram;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;
@@ -300,6 +304,51 @@ public final class FakeVolume implements Volume {
             }
         }
         return done;
+    }
+
+    @Override
+    public Set<Long> recordCopies(List<NewRecord> records) throws FsException {
+        Set<Long> done = replaceRecords(records.stream()
+                .filter(record -> !record.onlyIfBare())
+                .map(NewRecord::change)
+                .toList());
+        for (NewRecord record : records) {
+            indexes().change(done.contains(record.ino()) ? record.marks() : List.of(), (_, _) -> {});
+        }
+        return done;
+    }
+
+    @Override
+    public Set<Long> releaseFiles(List<FileRequest.Item> files) {
+        return Set.of();
+    }
+
+    @Override
+    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
+        Set<Long> done = new TreeSet<>();
+        for (StagedFile staged : files) {
+            try (VolumeFile file = open(staged.ino(), Access.WRITE)) {
+                VolumeFile.State state = file.state();
+                if (staged.fits(state.version(), state.size(), state.online(), state.offline())) {
+                    file.stage(staged.version(), 0, staged.contents());
+                    done.add(staged.ino());
+                }
+            } catch (FsException e) {
+                checkAlive();
+            }
+        }
+        indexes().change(marks.stream().filter(mark -> done.contains(mark.ino())).toList(), (_, _) -> {});
+        return done;
+    }
+
+    @Override
+    public List<Long> offlineSiblings(long ino, int limit) {
+        return List.of();
+    }
+
+    @Override
+    public List<WaitingProgram> waitingPrograms(List<Long> inos) {
+        return inos.stream().map(ino -> new WaitingProgram(ino, 0, 0, 0)).toList();
     }
 
     @Override

@@ -20,9 +20,7 @@ final class WhatToDo {
             case EFAULT ->
                 "the daemon cannot reach this process, for example because it runs in another container; use cp and rm"
                         + " there, or run the command beside the daemon";
-            case ENOTTY ->
-                "this is no directory of a mounted ScoutFS volume, or its daemon is of an older release: use cp, rm,"
-                        + " du";
+            case ENOTTY -> "this is no directory of a FUSE mount of ScoutFS: use cp, rm, du";
             case ENXIO -> "no archive agent runs on this host; when one does, the same command goes on from here";
             case EIO -> "the daemon's log says more";
             default -> "";

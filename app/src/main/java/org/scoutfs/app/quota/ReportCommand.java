@@ -48,7 +48,7 @@ final class ReportCommand extends ListingCommand {
             int bytes = IoctlErrors.ask(
                     "cannot read the quotas",
                     () -> place.bulk(BulkOrder.QUOTA_REPORT, MemorySegment.NULL, out),
-                    errno -> errno == Errno.EINVAL ? "this needs a mount of this release: 'scoutfs restart DIR'" : "");
+                    errno -> errno == Errno.EINVAL ? "the daemon lacks this call: run 'scoutfs restart DIR'" : "");
             return QuotaReport.read(out.asSlice(0, bytes));
         }
     }

@@ -40,14 +40,11 @@ final class RunCommand extends CommandWithHelp implements Callable<Integer> {
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
         try (IoctlFile mount = path.open();
-                MountedVolume volume = new MountedVolume(path.get())) {
+                MountedVolume volume = MountedVolume.supported(path.get())) {
             RuleStore rules = RuleStore.of(mount);
-            // Fails with advice for other users than root, and on format version 1.
+            // Fails with advice for other users than root.
             QuotaRules.read(rules);
             VolumeIndexes indexes = volume.indexes();
-            if (indexes == null) {
-                throw new FsException(Errno.EOPNOTSUPP, "quotas need format version 2: change-format-version");
-            }
             try (Host host = Host.system();
                     CommittedChanges committed = volume.changes()) {
                 QuotaService service = new QuotaService(volume, indexes, committed, rules, host.clock(), this::log);
@@ -72,10 +69,6 @@ final class RunCommand extends CommandWithHelp implements Callable<Integer> {
                 more = service.poll();
                 lastFailure = "";
             } catch (FsException e) {
-                if (e.errno() == Errno.EOPNOTSUPP) {
-                    service.stop();
-                    throw e;
-                }
                 if (e.errno() == Errno.EROFS || !volume.isAlive()) {
                     throw e;
                 }

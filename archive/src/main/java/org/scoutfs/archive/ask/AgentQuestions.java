@@ -115,7 +115,7 @@ public final class AgentQuestions {
                 new FsException(
                         Errno.ENOTTY,
                         "cannot reach the archive agent: this is no ScoutFS mount, or it is served by the kernel"
-                                + " module or an older version of ScoutFS");
+                                + " module");
             case EFAULT, EBADF ->
                 new FsException(e.errno(), "the mount's daemon cannot see this process: run the command on the host");
             default -> e;

@@ -268,11 +268,6 @@ public final class EmbeddedVolume implements Volume {
     }
 
     @Override
-    public Set<Long> stageSmall(List<StagedFile> files) throws FsException {
-        return stageAndMark(files, List.of());
-    }
-
-    @Override
     public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
         int[] outcomes = new Recalls(vfs, CALLER).stage(files, marks);
         Set<Long> done = new HashSet<>();

@@ -4,13 +4,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileRequest;
@@ -29,8 +28,8 @@ import org.scoutfs.fs.ReadTimes;
 import org.scoutfs.libc.NameText;
 
 /**
- * Sends calls that handle many files at once. Only this project's daemons support them. On other mounts these calls
- * handle no file, and the agent does the same work with a dozen calls for each file. Thread-safe.
+ * Sends calls that handle many files at once. A call that throws nothing leaves all files out if it fails, and the
+ * calls for single files then report why. Thread-safe.
  */
 final class FileBatches {
     private static final int ANSWER_BYTES = 1 << 20;
@@ -43,7 +42,6 @@ final class FileBatches {
     private static final int PROGRAMS_BYTES_PER_FILE = 96;
 
     private final IoctlFile mount;
-    private final Set<BulkOrder> unknown = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates the batch calls for one mount.
@@ -64,7 +62,8 @@ final class FileBatches {
                 List<FileRequest.Item> files = inos.subList(seen, inos.size()).stream()
                         .map(FileRequest.Item::new)
                         .toList();
-                if (!send(BulkOrder.READ_FILES, new FileRequest(NameText.encode(attribute), files), answer, arena)) {
+                MemorySegment request = new FileRequest(NameText.encode(attribute), files).write(arena);
+                if (send(BulkOrder.READ_FILES, request, answer) == 0) {
                     break;
                 }
                 SmallFile.Answer some = SmallFile.Answer.read(answer);
@@ -75,90 +74,59 @@ final class FileBatches {
         return small;
     }
 
-    /**
-     * Sets an attribute, for {@link VolumeFile#setRecord}. Returns false if the caller has to set it in another way.
-     */
-    boolean record(String attribute, FileRequest.Item record) {
-        return !change(BulkOrder.RECORD_FILES, attribute, List.of(record)).isEmpty();
-    }
-
-    /** Replaces records, and returns the {@link Outcome} of each; none if the call is unsupported or fails. */
-    List<Integer> replace(List<RecordChange> changes) {
-        return outcomes(BulkOrder.REPLACE_RECORDS, RecordChange.encode(changes), changes.size());
-    }
-
-    /** Sets records with their marks, and answers like {@link #replace}. */
-    List<Integer> recordCopies(List<NewRecord> records) {
-        return outcomes(BulkOrder.RECORD_COPIES, NewRecord.encode(records), records.size());
-    }
-
-    private List<Integer> outcomes(BulkOrder order, byte[] request, int files) {
+    /** Replaces one record, for {@link VolumeFile#replaceRecord}. */
+    boolean replace(RecordChange change) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment outcomes = arena.allocate((long) files * Outcome.BYTES);
-            int bytes = files == 0 ? 0 : send(order, arena.allocateFrom(ValueLayout.JAVA_BYTE, request), outcomes);
-            return IntStream.range(0, bytes / Outcome.BYTES)
-                    .mapToObj(i -> Le.i32(outcomes, (long) i * Outcome.BYTES))
-                    .toList();
-        }
-    }
-
-    /** Releases many files at once, for {@link Volume#releaseFiles}. */
-    Set<Long> release(List<FileRequest.Item> files) {
-        return change(BulkOrder.RELEASE_FILES, "", files);
-    }
-
-    private Set<Long> change(BulkOrder order, String attribute, List<FileRequest.Item> records) {
-        Set<Long> done = new HashSet<>();
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment outcomes = arena.allocate((long) records.size() * Outcome.BYTES);
-            if (send(order, new FileRequest(NameText.encode(attribute), records), outcomes, arena)) {
-                for (int i = 0; i < records.size(); i++) {
-                    if (Le.i32(outcomes, (long) i * Outcome.BYTES) == Outcome.DONE) {
-                        done.add(records.get(i).ino());
-                    }
-                }
+            MemorySegment answer = arena.allocate(Outcome.BYTES);
+            mount.bulk(BulkOrder.REPLACE_RECORDS, bytes(RecordChange.encode(List.of(change)), arena), answer);
+            int outcome = Le.i32(answer, 0);
+            if (outcome < 0) {
+                throw new FsException(Errno.of(-outcome));
             }
+            return outcome == Outcome.DONE;
         }
-        return done;
     }
 
-    /**
-     * Stages many small files at once, for {@link Volume#stageAndMark}. Returns null if the call is unsupported or
-     * fails.
-     */
-    @Nullable
+    Set<Long> replace(List<RecordChange> changes) {
+        return change(
+                BulkOrder.REPLACE_RECORDS,
+                changes,
+                RecordChange::ino,
+                arena -> bytes(RecordChange.encode(changes), arena));
+    }
+
+    Set<Long> recordCopies(List<NewRecord> records) {
+        return change(
+                BulkOrder.RECORD_COPIES, records, NewRecord::ino, arena -> bytes(NewRecord.encode(records), arena));
+    }
+
+    Set<Long> release(List<FileRequest.Item> files) {
+        return change(
+                BulkOrder.RELEASE_FILES, files, FileRequest.Item::ino, new FileRequest(new byte[0], files)::write);
+    }
+
     Set<Long> stage(List<StagedFile> files, List<AttributeChange> marks) {
-        BulkOrder order = marks.isEmpty() ? BulkOrder.STAGE_FILES : BulkOrder.STAGE_AND_MARK;
-        if (!supports(order)) {
-            return null;
-        }
+        return change(BulkOrder.STAGE_AND_MARK, files, StagedFile::ino, arena -> StagedFile.write(files, marks, arena));
+    }
+
+    /** Sends a call that answers with an {@link Outcome} for each file, and returns the files that it has changed. */
+    private <T> Set<Long> change(
+            BulkOrder order, List<T> files, Function<T, Long> ino, Function<Arena, MemorySegment> request) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment outcomes = arena.allocate((long) files.size() * Outcome.BYTES);
-            MemorySegment request =
-                    marks.isEmpty() ? StagedFile.write(files, arena) : StagedFile.write(files, marks, arena);
-            if (send(order, request, outcomes) < 0) {
-                return null;
-            }
-            Set<Long> done = new HashSet<>();
-            for (int i = 0; i < files.size(); i++) {
-                if (Le.i32(outcomes, (long) i * Outcome.BYTES) == Outcome.DONE) {
-                    done.add(files.get(i).ino());
-                }
-            }
-            return done;
+            int bytes = files.isEmpty() ? 0 : send(order, request.apply(arena), outcomes);
+            return IntStream.range(0, bytes / Outcome.BYTES)
+                    .filter(i -> Le.i32(outcomes, (long) i * Outcome.BYTES) == Outcome.DONE)
+                    .mapToObj(i -> ino.apply(files.get(i)))
+                    .collect(Collectors.toSet());
         }
     }
 
-    /**
-     * Lists the programs that wait for these files, for {@link Volume#waitingPrograms}. Returns null if the call is
-     * unsupported or fails.
-     */
-    @Nullable
-    List<WaitingProgram> waitingPrograms(List<Long> inos) {
+    List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment answer = arena.allocate(PROGRAMS_BYTES + (long) inos.size() * PROGRAMS_BYTES_PER_FILE);
-            int bytes = send(BulkOrder.WAITING_PROGRAMS, numbers(inos, arena), answer);
-            return bytes < 0 ? null : Recalls.readPrograms(answer.asSlice(0, bytes));
+            int bytes = mount.bulk(BulkOrder.WAITING_PROGRAMS, numbers(inos, arena), answer);
+            return Recalls.readPrograms(answer.asSlice(0, bytes));
         }
     }
 
@@ -180,23 +148,7 @@ final class FileBatches {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment answer = arena.allocate((long) ReadTimes.MAX_FILES * Recalls.READ_TIME_BYTES);
             int bytes = send(BulkOrder.READ_TIMES, MemorySegment.NULL, answer);
-            return Recalls.readTimes(answer.asSlice(0, Math.max(0, bytes)));
-        }
-    }
-
-    /** Syncs the mount, for {@link Volume#sync}. Returns false if the caller has to sync in another way. */
-    boolean sync() throws FsException {
-        try {
-            return supports(BulkOrder.SYNC) && mount.bulk(BulkOrder.SYNC, MemorySegment.NULL, MemorySegment.NULL) == 0;
-        } catch (FsException e) {
-            if (IoctlFile.UNKNOWN.contains(e.errno())) {
-                unknown.add(BulkOrder.SYNC);
-            } else if (e.errno() == Errno.EIO) {
-                // Throw instead of letting the caller sync in another way: lost writes are reported only once, so a
-                // second sync would hide this error.
-                throw e;
-            }
-            return false;
+            return Recalls.readTimes(answer.asSlice(0, bytes));
         }
     }
 
@@ -206,36 +158,16 @@ final class FileBatches {
                 .write(arena);
     }
 
-    /**
-     * Sends a batch call.
-     *
-     * @return false if it failed; the calls for single files then report why
-     */
-    private boolean send(BulkOrder order, FileRequest request, MemorySegment answer, Arena arena) {
-        return send(order, request.write(arena), answer) >= 0;
+    private static MemorySegment bytes(byte[] request, Arena arena) {
+        return arena.allocateFrom(ValueLayout.JAVA_BYTE, request);
     }
 
-    /** Whether the mount may support a kind of batch call. False once it has rejected that kind as unknown. */
-    boolean supports(BulkOrder order) {
-        return !unknown.contains(order);
-    }
-
-    /**
-     * Sends a batch call.
-     *
-     * @return the length of the answer; -1 if the call is unsupported or failed
-     */
-    int send(BulkOrder order, MemorySegment request, MemorySegment answer) {
-        if (!supports(order)) {
-            return -1;
-        }
+    /** Sends a batch call, and returns the length of the answer; 0 if the call has failed. */
+    private int send(BulkOrder order, MemorySegment request, MemorySegment answer) {
         try {
             return mount.bulk(order, request, answer);
         } catch (FsException e) {
-            if (IoctlFile.UNKNOWN.contains(e.errno())) {
-                unknown.add(order);
-            }
-            return -1;
+            return 0;
         }
     }
 }

@@ -3,15 +3,13 @@ package org.scoutfs.archive.volume;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.bulk.FileRequest;
-import org.scoutfs.bulk.Outcome;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.common.ioctl.StatMore;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.ArchiveFiles;
 
 /**
@@ -88,21 +86,15 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public void setRecord(String name, String text) throws FsException {
-        long version =
-                Attempt.to("read the attributes of the file", file::statMore).dataVersion();
-        FileRequest.Item record = new FileRequest.Item(ino, version, NameText.encode(text));
-        if (!volume.batches().record(name, record)) {
-            Attempt.to("set an archive attribute of the file", () -> FileCalls.setXattr(file, name, text));
-        }
+        Attempt.to(
+                "set an archive attribute of the file",
+                () -> volume.indexes()
+                        .change(List.of(new AttributeChange(ino, name, text)), VolumeIndexes.Failed.THROW));
     }
 
     @Override
     public boolean replaceRecord(RecordChange change) throws FsException {
-        List<Integer> outcome = volume.batches().replace(List.of(change));
-        // After an error, the single calls report its cause.
-        return outcome.isEmpty() || outcome.getFirst() < 0
-                ? VolumeFile.super.replaceRecord(change)
-                : outcome.getFirst() == Outcome.DONE;
+        return Attempt.to("set an archive attribute of the file", () -> volume.batches().replace(change));
     }
 
     @Override

@@ -7,15 +7,13 @@ import java.lang.foreign.ValueLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ProcessIdentity;
 import org.scoutfs.bulk.AttributeChange;
+import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.NewRecord;
-import org.scoutfs.bulk.Outcome;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.bulk.StagedFile;
@@ -39,7 +37,7 @@ import org.scoutfs.vfs.ArchiveQueries;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.VolumeDetails.StatfsMore;
 
-/** Accesses a volume through a mount on this host. It uses only ioctls, so it also works with the kernel module. */
+/** Accesses a volume through a mount on this host. */
 public final class MountedVolume implements Volume {
     private static final int BLOCK = 4096;
     private static final int GROUP = 1024;
@@ -57,8 +55,8 @@ public final class MountedVolume implements Volume {
     private final StatfsMore ids;
     private final FileBatches batches;
 
-    /** Whether {@link #requireSupport} has passed. This is cached, because asking takes the lock of the root. */
-    private volatile boolean supported;
+    /** Whether {@link #requireFormat} has passed. This is cached, because asking takes the lock of the root. */
+    private volatile boolean hasFormat;
 
     /**
      * Opens the volume that is mounted at a path.
@@ -83,12 +81,14 @@ public final class MountedVolume implements Volume {
     /**
      * Opens a volume for the archive or the quota service, and refuses one on which they cannot work.
      *
-     * @throws FsException as the constructor and {@link #indexes} do
+     * @throws FsException EOPNOTSUPP, with the step that helps, on a volume of format version 1 and on a mount that
+     *     lacks a batch call
      */
     public static MountedVolume supported(String path) throws FsException {
         MountedVolume volume = new MountedVolume(path);
         try {
             volume.indexes();
+            volume.requireBatches();
             return volume;
         } catch (FsException e) {
             volume.root.close();
@@ -154,13 +154,12 @@ public final class MountedVolume implements Volume {
 
     @Override
     public Map<String, String> rootMarks(String prefix) throws FsException {
-        return new MountedIndexes(this, root, batches).rootMarks(prefix);
+        return new MountedIndexes(this, root).rootMarks(prefix);
     }
 
     @Override
     public void setRootMark(String name, @Nullable String value) throws FsException {
-        new MountedIndexes(this, root, batches)
-                .change(List.of(new AttributeChange(ROOT, name, value)), VolumeIndexes.Failed.THROW);
+        indexes().change(List.of(new AttributeChange(ROOT, name, value)), VolumeIndexes.Failed.THROW);
     }
 
     @Override
@@ -172,7 +171,7 @@ public final class MountedVolume implements Volume {
                     arena.allocateFrom(ValueLayout.JAVA_BYTE, NameText.encode(mark)),
                     MemorySegment.NULL);
         } catch (FsException e) {
-            // The kernel module and earlier daemons cannot do it, and nor can one that does not see this process.
+            // The daemon does not see this process, so the mark stays until another agent removes it.
         }
     }
 
@@ -261,22 +260,12 @@ public final class MountedVolume implements Volume {
 
     @Override
     public Set<Long> replaceRecords(List<RecordChange> changes) {
-        return done(batches.replace(changes), i -> changes.get(i).ino());
+        return batches.replace(changes);
     }
 
     @Override
-    public Set<Long> recordCopies(List<NewRecord> records) throws FsException {
-        List<Integer> outcomes = batches.recordCopies(records);
-        return outcomes.isEmpty()
-                ? Volume.super.recordCopies(records)
-                : done(outcomes, i -> records.get(i).ino());
-    }
-
-    private static Set<Long> done(List<Integer> outcomes, IntFunction<Long> inos) {
-        return IntStream.range(0, outcomes.size())
-                .filter(i -> outcomes.get(i) == Outcome.DONE)
-                .mapToObj(inos)
-                .collect(Collectors.toSet());
+    public Set<Long> recordCopies(List<NewRecord> records) {
+        return batches.recordCopies(records);
     }
 
     FileBatches batches() {
@@ -332,18 +321,11 @@ public final class MountedVolume implements Volume {
 
     @Override
     public List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException {
-        List<WaitingProgram> programs = batches.waitingPrograms(inos);
-        return programs != null ? programs : Volume.super.waitingPrograms(inos);
+        return batches.waitingPrograms(inos);
     }
 
     @Override
-    public Set<Long> stageSmall(List<StagedFile> files) throws FsException {
-        Set<Long> done = batches.stage(files, List.of());
-        return done != null ? done : Volume.super.stageSmall(files);
-    }
-
-    @Override
-    public @Nullable Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) {
+    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) {
         return batches.stage(files, marks);
     }
 
@@ -379,14 +361,14 @@ public final class MountedVolume implements Volume {
 
     @Override
     public VolumeIndexes indexes() throws FsException {
-        if (!supported) {
-            requireSupport();
-            supported = true;
+        if (!hasFormat) {
+            requireFormat();
+            hasFormat = true;
         }
-        return new MountedIndexes(this, root, batches);
+        return new MountedIndexes(this, root);
     }
 
-    private void requireSupport() throws FsException {
+    private void requireFormat() throws FsException {
         try {
             root.getAttrX(ArchiveFiles.ATTR_PROJECT_ID);
         } catch (FsException e) {
@@ -395,8 +377,26 @@ public final class MountedVolume implements Volume {
             }
             throw new FsException(
                     Errno.EOPNOTSUPP,
-                    "the archive needs format version 2: unmount the volume on all hosts, and run"
-                            + " 'scoutfs change-format-version -F META DATA'; all archived and released files stay");
+                    "the archive and the quota service need format version 2: unmount the volume on all hosts, and run"
+                            + " 'scoutfs change-format-version -F META DATA', which keeps all files");
+        }
+    }
+
+    /** Sends an empty batch of the kind with the highest number. A daemon that knows it knows all others. */
+    private void requireBatches() throws FsException {
+        IoctlFile probe = IoctlFile.open(path, OpenFlags.O_RDONLY);
+        try (Arena arena = Arena.ofConfined()) {
+            probe.bulk(BulkOrder.STAGE_AND_MARK, StagedFile.write(List.of(), List.of(), arena), MemorySegment.NULL);
+        } catch (FsException e) {
+            // Any other error comes from a daemon that knows the call, and refuses it to this caller or at this place.
+            if (e.errno() == Errno.ENOTTY || e.errno() == Errno.EINVAL) {
+                throw new FsException(
+                        Errno.EOPNOTSUPP,
+                        "the mount at '" + path + "' lacks calls that the archive and the quota service need: run"
+                                + " 'scoutfs restart' on it or, if the kernel module serves it, use another host");
+            }
+        } finally {
+            probe.closeWithoutSync();
         }
     }
 
@@ -406,14 +406,12 @@ public final class MountedVolume implements Volume {
     }
 
     /**
-     * Syncs with the daemon's own sync call if possible, and otherwise with fsync. For an fsync the kernel locks the
-     * directory, and a rename may hold that lock until this agent has made room.
+     * Syncs with the daemon's own call. For an fsync the kernel locks the directory, and a rename may hold that lock
+     * until this agent has made room.
      */
     @Override
     public void sync() throws FsException {
-        if (!batches.sync()) {
-            root.fsync();
-        }
+        root.bulk(BulkOrder.SYNC, MemorySegment.NULL, MemorySegment.NULL);
     }
 
     @Override

@@ -1,12 +1,8 @@
 package org.scoutfs.archive.volume;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ProcessIdentity;
@@ -120,49 +116,29 @@ public interface Volume extends AutoCloseable {
      *
      * @param record the name of the attribute to read with each file
      */
-    default List<SmallFile> readSmall(List<Long> inos, String record) throws FsException {
-        return List.of();
-    }
+    List<SmallFile> readSmall(List<Long> inos, String record) throws FsException;
 
     /**
      * Replaces the records of many files at once, each as {@link VolumeFile#replaceRecord} does.
      *
      * @return the files whose record was set; the caller uses {@link #open} for the others
      */
-    default Set<Long> replaceRecords(List<RecordChange> changes) throws FsException {
-        return Set.of();
-    }
+    Set<Long> replaceRecords(List<RecordChange> changes) throws FsException;
 
     /**
      * Sets the records of many new copies like {@link #replaceRecords}, and their marks. A mark that fails is left to
-     * the review. Mounts of earlier releases need two calls, and leave out the records that are
-     * {@linkplain NewRecord#onlyIfBare only for bare files}.
+     * the review.
      *
      * @return the files whose record was set
      */
-    default Set<Long> recordCopies(List<NewRecord> records) throws FsException {
-        Set<Long> done = replaceRecords(records.stream()
-                .filter(record -> !record.onlyIfBare())
-                .map(NewRecord::change)
-                .toList());
-        List<AttributeChange> marks = records.stream()
-                .filter(record -> done.contains(record.ino()))
-                .flatMap(record -> record.marks().stream())
-                .toList();
-        if (!marks.isEmpty()) {
-            Objects.requireNonNull(indexes()).change(marks, (_, _) -> {});
-        }
-        return done;
-    }
+    Set<Long> recordCopies(List<NewRecord> records) throws FsException;
 
     /**
      * Releases many files at once, each only if it still has the given data version. None of them may be executable.
      *
      * @return the files that were released; the caller uses {@link #open} for the others
      */
-    default Set<Long> releaseFiles(List<FileRequest.Item> files) throws FsException {
-        return Set.of();
-    }
+    Set<Long> releaseFiles(List<FileRequest.Item> files) throws FsException;
 
     /**
      * Lists the waits for offline contents on this mount, in order, starting strictly after the given inode and block.
@@ -199,23 +175,8 @@ public interface Volume extends AutoCloseable {
         return Map.of();
     }
 
-    /**
-     * Returns the programs on this mount that wait for these files. If the mount cannot report them, each file's owner
-     * is returned instead.
-     */
-    default List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException {
-        List<WaitingProgram> owners = new ArrayList<>();
-        for (long ino : inos) {
-            try (VolumeFile file = open(ino, Access.READ)) {
-                owners.add(new WaitingProgram(ino, file.owner().uid(), 0, 0));
-            } catch (FsException e) {
-                if (!isAlive()) {
-                    throw e;
-                }
-            }
-        }
-        return owners;
-    }
+    /** Returns the programs on this mount that wait for these files. */
+    List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException;
 
     /**
      * Stages many small files at once, each only if it is still completely offline and has the data version of the
@@ -224,48 +185,17 @@ public interface Volume extends AutoCloseable {
      * @return the files that were staged; the caller uses {@link #open} for the others, which reports what is wrong
      */
     default Set<Long> stageSmall(List<StagedFile> files) throws FsException {
-        Set<Long> done = new HashSet<>();
-        for (StagedFile staged : files) {
-            try (VolumeFile file = open(staged.ino(), Access.WRITE)) {
-                VolumeFile.State state = file.state();
-                if (state.regular() && staged.fits(state.version(), state.size(), state.online(), state.offline())) {
-                    // Ioctls need native memory, so copy the contents.
-                    try (Arena arena = Arena.ofConfined()) {
-                        file.stage(
-                                staged.version(),
-                                0,
-                                arena.allocate(state.size()).copyFrom(staged.contents()));
-                    }
-                    if (file.state().offline() == 0) {
-                        done.add(staged.ino());
-                    }
-                }
-            } catch (FsException e) {
-                if (!isAlive()) {
-                    throw e;
-                }
-            }
-        }
-        return done;
+        return stageAndMark(files, List.of());
     }
 
     /**
      * Stages files like {@link #stageSmall}, and changes the marks of each after its contents. A mark that fails is not
      * reported.
-     *
-     * @return null if the mount cannot do both in one call
      */
-    default @Nullable Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
-        return null;
-    }
+    Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException;
 
-    /**
-     * Returns completely offline files in the directory of a file, first those that a listing has after it; none if the
-     * mount does not support that.
-     */
-    default List<Long> offlineSiblings(long ino, int limit) throws FsException {
-        return List.of();
-    }
+    /** Returns completely offline files in the directory of a file, first those that a listing has after it. */
+    List<Long> offlineSiblings(long ino, int limit) throws FsException;
 
     /**
      * Returns the existing inodes in the same group of 1024 as an inode, in ascending order, including those without a
@@ -292,8 +222,7 @@ public interface Volume extends AutoCloseable {
     /**
      * Returns the volume's indexes.
      *
-     * @throws FsException EOPNOTSUPP, with the step that helps, on a volume of format version 1 and on a mount that
-     *     lacks the archive's calls
+     * @throws FsException EOPNOTSUPP, with the step that helps, on a volume of format version 1
      */
     VolumeIndexes indexes() throws FsException;
 

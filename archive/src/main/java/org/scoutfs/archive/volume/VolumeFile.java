@@ -3,7 +3,6 @@ package org.scoutfs.archive.volume;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileStat;
@@ -116,18 +115,10 @@ public interface VolumeFile extends AutoCloseable {
 
     /**
      * Sets an attribute of this file, unless the attribute or the data version has changed since the caller read it.
-     * This default is for the kernel module and for daemons of earlier releases, which cannot compare and set in one
-     * call.
      *
      * @return whether the attribute was set
      */
-    default boolean replaceRecord(RecordChange change) throws FsException {
-        if (!change.allowsVersion(state().version()) || !Objects.equals(record(change.name()), change.former())) {
-            return false;
-        }
-        setRecord(change.name(), change.value());
-        return true;
-    }
+    boolean replaceRecord(RecordChange change) throws FsException;
 
     /**
      * Releases all blocks of the file, including those beyond its end.

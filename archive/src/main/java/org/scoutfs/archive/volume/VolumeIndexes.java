@@ -15,9 +15,9 @@ import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;
 import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
 /**
- * What a volume of format version 2 offers beyond {@link Volume}: {@linkplain org.scoutfs.format.Marks marks}, and the
- * indexes and totals built from them. Indexes and totals may be ten seconds behind the last commit, so an entry is only
- * a candidate until the {@link FileFacts} confirm it. Thread-safe.
+ * The {@linkplain org.scoutfs.format.Marks marks} of a {@link Volume}, and the indexes and totals built from them.
+ * Indexes and totals may be ten seconds behind the last commit, so an entry is only a candidate until the
+ * {@link FileFacts} confirm it. Thread-safe.
  */
 public interface VolumeIndexes {
     /** An entry of an index: an inode and the mark that it has. */
@@ -115,10 +115,7 @@ public interface VolumeIndexes {
      */
     List<XattrTotal> totals(long a, long b, long c, int limit) throws FsException;
 
-    /**
-     * Commits, and brings the indexes and totals up to date. With an older daemon whose debug files cannot be reached,
-     * they are up to date only ten seconds later.
-     */
+    /** Commits, and brings the indexes and totals up to date. */
     void refresh() throws FsException;
 
     /** Returns the next entries of a directory from an offset on; none at its end. The first call passes offset 0. */

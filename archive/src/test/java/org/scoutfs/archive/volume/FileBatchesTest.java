@@ -11,9 +11,8 @@ import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.libc.OpenFlags;
 
 class FileBatchesTest {
-    /** As with a daemon of an earlier release. */
     @Test
-    void whereBatchesAreUnknownAllFilesAreLeftOut(@TempDir Path dir) throws Exception {
+    void aCallThatFailsLeavesAllFilesOut(@TempDir Path dir) throws Exception {
         try (IoctlFile other = IoctlFile.open(dir.toString(), OpenFlags.O_RDONLY)) {
             FileBatches batches = new FileBatches(other);
             assertThat(batches.read(List.of(1L, 2L), "scoutfs.hide.x")).isEmpty();

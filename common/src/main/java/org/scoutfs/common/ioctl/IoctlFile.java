@@ -49,10 +49,7 @@ import org.scoutfs.vfs.VolumeDetails.StatfsMore;
  * files of {@link #openInode} count as changes of the file that has opened them: one sync serves them all.
  */
 public final class IoctlFile implements AutoCloseable {
-    /**
-     * What mounts answer that do not know an ioctl or an order: those of other file systems, and older ones of this
-     * project.
-     */
+    /** What other file systems and the kernel module answer to an ioctl that they do not know. */
     public static final Set<Errno> UNKNOWN =
             EnumSet.of(Errno.ENOTTY, Errno.EINVAL, Errno.ENOSYS, Errno.EOPNOTSUPP, Errno.EPERM);
 

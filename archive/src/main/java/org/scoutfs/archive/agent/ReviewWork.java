@@ -8,7 +8,6 @@ import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.review.Reviewer;
 import org.scoutfs.archive.rules.RuleBook;
-import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
@@ -25,7 +24,6 @@ final class ReviewWork {
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
-    private final Pressure pressure;
 
     /** The running review of files' marks. If it is null, the next review continues from the saved position. */
     private @Nullable Reviewer reviewer;
@@ -40,7 +38,6 @@ final class ReviewWork {
         this.clock = context.clock();
         this.log = context.log();
         this.stop = context.stop();
-        this.pressure = context.pressure();
     }
 
     /**
@@ -58,10 +55,6 @@ final class ReviewWork {
         do {
             more = running.step();
         } while (more && shouldContinue(start));
-        while (shouldContinue(start) && !pressure.isUrgent() && running.count()) {
-            // Adding files to the content totals frees no space, so it gets only the time that the review has left
-            // over.
-        }
         if (options.once()) {
             running.save();
             running.publish();

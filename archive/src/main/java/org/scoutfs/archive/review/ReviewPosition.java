@@ -22,49 +22,36 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * @param rules the id of the rules by which all marks were made; {@link #NO_RULES} while not all marks follow the same
  *     rules
  * @param currentSeconds the Unix time at which the review last reached the end of the index; 0 if it never has
- * @param summed the entry up to which files count in the {@link ContentSums}. It is a separate mark, and so falls
- *     behind {@code next} while an older agent reviews
  */
-public record ReviewPosition(SeqEntry next, String rules, long currentSeconds, SeqEntry summed) {
+public record ReviewPosition(SeqEntry next, String rules, long currentSeconds) {
     static final String NO_RULES = "-";
 
     private static final String NAME = Marks.PLAIN + "review";
     private static final Pattern TEXT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\S+) (\\d{1,18}) (\\S+)");
+    /** Repeats the position. It is missing or differs if some files do not count in the {@link ContentSums}. */
     private static final String SUMMED = Marks.PLAIN + "summed";
-    private static final Pattern SUMMED_TEXT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\S+)");
-
-    /** Creates a position up to which all files count in the {@link ContentSums}. */
-    public ReviewPosition(SeqEntry next, String rules, long currentSeconds) {
-        this(next, rules, currentSeconds, next);
-    }
 
     /**
-     * Reads the position from the volume. Returns the start of the index if there is none, or if the volume was
-     * repaired since.
+     * Reads the position from the volume. Returns the start of the index if there is none, if the volume was repaired
+     * since, or if some files before it do not count in the {@link ContentSums}.
      */
     public static ReviewPosition read(Volume volume) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             String repair = repair(root);
             Matcher words = TEXT.matcher(Objects.requireNonNullElse(root.record(NAME), ""));
-            if (!words.matches() || !words.group(5).equals(repair)) {
+            if (!words.matches()
+                    || !words.group(5).equals(repair)
+                    || !(words.group(1) + " " + words.group(2) + " " + repair).equals(root.record(SUMMED))) {
                 return new ReviewPosition(ChangeIndex.START, NO_RULES, 0);
             }
-            Matcher summed = SUMMED_TEXT.matcher(Objects.requireNonNullElse(root.record(SUMMED), ""));
-            return new ReviewPosition(
-                    entry(words),
-                    words.group(3),
-                    Long.parseLong(words.group(4)),
-                    summed.matches() && summed.group(3).equals(repair) ? entry(summed) : ChangeIndex.START);
+            SeqEntry next = new SeqEntry(Long.parseLong(words.group(1)), Long.parseLong(words.group(2)));
+            return new ReviewPosition(next, words.group(3), Long.parseLong(words.group(4)));
         }
-    }
-
-    private static SeqEntry entry(Matcher words) {
-        return new SeqEntry(Long.parseLong(words.group(1)), Long.parseLong(words.group(2)));
     }
 
     /** Whether every file has been counted in the {@link ContentSums}. */
     boolean hasSums() {
-        return currentSeconds != 0 && summed.equals(next);
+        return currentSeconds != 0;
     }
 
     private static String repair(VolumeFile root) throws FsException {
@@ -76,7 +63,7 @@ public record ReviewPosition(SeqEntry next, String rules, long currentSeconds, S
     public void write(Volume volume, VolumeIndexes indexes) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             String text = next.seq() + " " + next.ino() + " " + rules + " " + currentSeconds + " " + repair(root);
-            String sums = summed.seq() + " " + summed.ino() + " " + repair(root);
+            String sums = next.seq() + " " + next.ino() + " " + repair(root);
             indexes.change(
                     List.of(
                             new AttributeChange(Volume.ROOT, NAME, text),

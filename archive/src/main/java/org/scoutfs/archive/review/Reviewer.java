@@ -56,17 +56,6 @@ public final class Reviewer {
 
     private @Nullable Marked sweep;
     private Marked nextPin = Marked.first(IndexMark.Kind.PIN, 0);
-    /**
-     * The next file that an older agent has reviewed without adding it to the {@link ContentSums}; null if there is
-     * none.
-     */
-    private @Nullable SeqEntry uncounted;
-
-    /**
-     * The last seq whose files may be missing from the {@link ContentSums}. This review adds the files of later
-     * transactions as it goes.
-     */
-    private final long lastUncountedSeq;
 
     private boolean hasMarked;
     private long due;
@@ -83,8 +72,6 @@ public final class Reviewer {
         this.next = saved.next();
         this.markedBy = saved.rules();
         this.currentSeconds = saved.currentSeconds();
-        this.uncounted = saved.summed().equals(next) ? null : saved.summed();
-        this.lastUncountedSeq = next.seq();
         this.savedNanos = clock.nanoTime();
         pins.putIntoCatalog();
     }
@@ -107,29 +94,6 @@ public final class Reviewer {
     }
 
     /**
-     * Adds a batch of the files that an older agent has reviewed to the {@link ContentSums}.
-     *
-     * @return whether there may be more
-     */
-    public boolean count() throws FsException {
-        if (uncounted == null) {
-            return false;
-        }
-        List<SeqEntry> batch = indexes.changedInodes(uncounted, BATCH).stream()
-                .filter(entry -> entry.seq() <= lastUncountedSeq)
-                .toList();
-        if (batch.isEmpty()) {
-            uncounted = null;
-            showSums();
-            return false;
-        }
-        review(files(batch));
-        uncounted = ChangeIndex.after(batch.getLast().seq(), batch.getLast().ino());
-        unsaved = true;
-        return true;
-    }
-
-    /**
      * Makes the new marks visible in the indexes and saves the position, so that a status can show the
      * {@link ContentSums} once all files are counted.
      */
@@ -149,8 +113,7 @@ public final class Reviewer {
     /** Writes the position, if it has moved past any inode other than the root directory. */
     public void save() throws FsException {
         if (unsaved) {
-            new ReviewPosition(next, markedBy, currentSeconds, uncounted == null ? next : uncounted)
-                    .write(volume, indexes);
+            new ReviewPosition(next, markedBy, currentSeconds).write(volume, indexes);
             unsaved = false;
             savedNanos = clock.nanoTime();
         }

@@ -96,7 +96,7 @@ class FiguresInAgentTest {
     }
 
     @Test
-    void filesThatAnEarlierReleaseHasReviewedAreCountedOnce() throws Exception {
+    void filesThatWereReviewedWithoutTheSumsAreCountedOnce() throws Exception {
         run(() -> {
             long file = v.create("/f", 3 * BLOCK);
             v.vfs.syncfs();

@@ -70,8 +70,7 @@ final class MountedIndexes implements VolumeIndexes {
                     NameText.encode(withLinks ? NumberedInodes.WITH_LINKS : ""),
                     inos.stream().map(FileRequest.Item::new).toList());
             MemorySegment out = arena.allocate(ANSWER_BYTES);
-            int bytes = Attempt.to(
-                    "read the attributes of files", () -> root.bulk(BulkOrder.FILE_FACTS, request.write(arena), out));
+            int bytes = send( BulkOrder.FILE_FACTS, request.write(arena), out);
             ByteBuffer answer = out.asSlice(0, bytes).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
             int seen = 0;
             for (; answer.hasRemaining(); seen++) {
@@ -120,7 +119,7 @@ final class MountedIndexes implements VolumeIndexes {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment in = arena.allocateFrom(ValueLayout.JAVA_BYTE, AttributeChange.encode(changes));
             MemorySegment out = arena.allocate((long) changes.size() * Outcome.BYTES);
-            Attempt.to("change the marks of files", () -> root.bulk(BulkOrder.CHANGE_ATTRIBUTES, in, out));
+            send( BulkOrder.CHANGE_ATTRIBUTES, in, out);
             for (int i = 0; i < changes.size(); i++) {
                 int outcome = Le.i32(out, (long) i * Outcome.BYTES);
                 FsException why = outcome < 0 ? new FsException(Errno.of(-outcome)) : null;
@@ -128,6 +127,18 @@ final class MountedIndexes implements VolumeIndexes {
                     failed.at(changes.get(i).ino(), why);
                 }
             }
+        }
+    }
+
+    /** Sends a batch, and repeats it once after EIO, with which a crash of the daemon ends every running ioctl. */
+    private int send(BulkOrder order, MemorySegment in, MemorySegment out) throws FsException {
+        try {
+            return root.bulk(order, in, out);
+        } catch (FsException e) {
+            if (e.errno() != Errno.EIO) {
+                throw e;
+            }
+            return root.bulk(order, in, out);
         }
     }
 

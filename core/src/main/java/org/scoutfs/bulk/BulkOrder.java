@@ -23,8 +23,6 @@ public enum BulkOrder {
     REMOVE(4),
     /** Small files by their numbers. The answer is a {@link SmallFile.Answer}. */
     READ_FILES(5),
-    /** An extended attribute of files by their numbers. The answer is an {@link Outcome} for each. */
-    RECORD_FILES(6),
     /** The {@link FileFacts} of the inodes of a {@link FileRequest}. */
     FILE_FACTS(7),
     /** Takes {@link AttributeChange}s. The answer is an {@link Outcome} for each. */
@@ -92,7 +90,7 @@ public enum BulkOrder {
         return switch (this) {
             case SET_TREE_ATTRIBUTES -> true;
             case WRITE, REMOVE -> true;
-            case RECORD_FILES, REPLACE_RECORDS, RECORD_COPIES, CHANGE_ATTRIBUTES -> true;
+            case  REPLACE_RECORDS, RECORD_COPIES, CHANGE_ATTRIBUTES -> true;
             case RELEASE_FILES, STAGE_FILES, STAGE_AND_MARK -> true;
             case REQUEST_STAGE, REQUEST_RELEASE, CANCEL, PIN, UNPIN -> true;
             default -> false;
@@ -104,7 +102,7 @@ public enum BulkOrder {
      * crash of the daemon would end the mount.
      */
     public boolean commits() {
-        return this == CHANGE_ATTRIBUTES || this == RECORD_FILES || this == REPLACE_RECORDS || this == RECORD_COPIES;
+        return this == CHANGE_ATTRIBUTES || this == REPLACE_RECORDS || this == RECORD_COPIES;
     }
 
     /** Whether it takes a {@link UserRequest}. */
@@ -185,7 +183,6 @@ public enum BulkOrder {
                 yield 0;
             }
             case READ_FILES -> new NumberedFiles(vfs, who, in).read(out);
-            case RECORD_FILES -> new NumberedFiles(vfs, who, in).record(out);
             case RELEASE_FILES -> new NumberedFiles(vfs, who, in).release(out);
             case FILE_FACTS -> new NumberedInodes(vfs, who).facts(in, out);
             case CHANGE_ATTRIBUTES -> new NumberedInodes(vfs, who).change(in, out);

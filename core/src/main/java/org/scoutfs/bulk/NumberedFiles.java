@@ -2,7 +2,6 @@ package org.scoutfs.bulk;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Le;
@@ -13,9 +12,8 @@ import org.scoutfs.fs.OpenFile;
 import org.scoutfs.vfs.Vfs;
 
 /**
- * Reads many small files by their inode numbers, gives them an attribute, or releases them. Only what is simple is done
- * here: files that an answer leaves out, or for which it has an errno, are for the calls that take one file, which also
- * say what is wrong.
+ * Reads many small files by their inode numbers, or releases them. Only what is simple is done here: files that an
+ * answer leaves out, or for which it has an errno, are for the calls that take one file, which also say what is wrong.
  */
 public final class NumberedFiles {
     private static final int BLOCK_BYTES = 4096;
@@ -41,10 +39,6 @@ public final class NumberedFiles {
         this.vfs = vfs;
         this.who = who;
         this.request = request;
-    }
-
-    private <T> T with(long ino, NumberedInodes.Step<T> step) throws FsException {
-        return inodes.with(ino, _ -> step.with(vfs.getVersions(ino)));
     }
 
     /** @return bytes of the answer */
@@ -73,7 +67,10 @@ public final class NumberedFiles {
     /** Reads one file of the request, if it is small, whole and online. */
     public Optional<SmallFile> read(long ino) {
         try {
-            return with(ino, file -> isSmall(file) ? read(file) : Optional.empty());
+            return inodes.with(ino, _ -> {
+                Attributes file = vfs.getVersions(ino);
+                return isSmall(file) ? read(file) : Optional.empty();
+            });
         } catch (FsException e) {
             // told when it is opened alone
             return Optional.empty();
@@ -111,16 +108,6 @@ public final class NumberedFiles {
         }
     }
 
-    /** Gives files their values. @return bytes of the answer, an {@link Outcome} for each */
-    int record(MemorySegment out) throws FsException {
-        return change(out, this::record);
-    }
-
-    /** Releases files. @return as {@link #record(MemorySegment)} */
-    int release(MemorySegment out) throws FsException {
-        return change(out, this::release);
-    }
-
     /** Only the kernel knows whether a file is being executed. */
     public int release(FileRequest.Item item) {
         try {
@@ -141,30 +128,17 @@ public final class NumberedFiles {
         }
     }
 
-    private int change(MemorySegment out, ToIntFunction<FileRequest.Item> change) throws FsException {
+    /** Releases files. @return bytes of the answer, an {@link Outcome} for each */
+    int release(MemorySegment out) throws FsException {
         if ((long) request.files().size() * Outcome.BYTES > out.byteSize()) {
             throw new FsException(Errno.EINVAL);
         }
         int used = 0;
         for (FileRequest.Item item : request.files()) {
             Batch.stopIfKilled();
-            Le.put32(out, used, change.applyAsInt(item));
+            Le.put32(out, used, release(item));
             used += Outcome.BYTES;
         }
         return used;
-    }
-
-    private int record(FileRequest.Item item) {
-        try {
-            return with(item.ino(), file -> {
-                if (file.dataVersion() != item.version()) {
-                    return Outcome.DIFFERENT;
-                }
-                vfs.setxattr(who, item.ino(), request.attribute(), item.value(), 0, false);
-                return Outcome.DONE;
-            });
-        } catch (FsException e) {
-            return -e.errno().number();
-        }
     }
 }

@@ -76,12 +76,6 @@ class NumberedFilesTest {
         return SmallFile.Answer.read(out);
     }
 
-    private int record(Item item) throws Exception {
-        MemorySegment out = MemorySegment.ofArray(new byte[Outcome.BYTES]);
-        assertThat(run(BulkOrder.RECORD_FILES, ROOT, out, item)).isEqualTo(Outcome.BYTES);
-        return Le.i32(out, 0);
-    }
-
     private int run(BulkOrder order, Credentials who, MemorySegment out, Item... items) throws Exception {
         try (Arena arena = Arena.ofConfined()) {
             return order.run(mount.vfs, who, 1, new FileRequest(ATTRIBUTE, List.of(items)).write(arena), out);
@@ -154,22 +148,6 @@ class NumberedFilesTest {
     }
 
     @Test
-    void onlyTheVersionThatIsNamedGetsTheAttribute() throws Exception {
-        Attributes file = file("/recorded", 10);
-        assertThat(record(new Item(file.ino(), file.dataVersion() + 1, name("no"))))
-                .isEqualTo(Outcome.DIFFERENT);
-        assertThat(read(1 << 20, file.ino()).small().getFirst().attribute()).isEmpty();
-        assertThat(record(new Item(file.ino(), file.dataVersion(), name("yes"))))
-                .isEqualTo(Outcome.DONE);
-        SmallFile now = read(1 << 20, file.ino()).small().getFirst();
-        assertThat(now.attribute()).isEqualTo(name("yes"));
-        assertThat(now.version()).isEqualTo(file.dataVersion());
-        files.remove("/recorded");
-        assertThat(record(new Item(file.ino(), file.dataVersion(), name("late"))))
-                .isNegative();
-    }
-
-    @Test
     void onlyTheVersionThatIsNamedIsReleasedAndNoProgram() throws Exception {
         Attributes due = file("/due", 5000);
         Attributes changed = file("/changed", 5000);
@@ -181,9 +159,9 @@ class NumberedFilesTest {
                 BulkOrder.RELEASE_FILES,
                 ROOT,
                 out,
-                new Item(due.ino(), due.dataVersion(), new byte[0]),
-                new Item(changed.ino(), changed.dataVersion() - 1, new byte[0]),
-                new Item(program.ino(), program.dataVersion(), new byte[0]));
+                new Item(due.ino(), due.dataVersion()),
+                new Item(changed.ino(), changed.dataVersion() - 1),
+                new Item(program.ino(), program.dataVersion()));
 
         assertThat(List.of(Le.i32(out, 0), Le.i32(out, 4), Le.i32(out, 8)))
                 .containsExactly(Outcome.DONE, -Errno.ESTALE.number(), Outcome.LEFT_OUT);
@@ -198,14 +176,16 @@ class NumberedFilesTest {
         MemorySegment out = MemorySegment.ofArray(new byte[1 << 20]);
         for (int number = BulkOrder.READ_FILES.number(); number <= BulkOrder.OFFLINE_SIBLINGS.number(); number++) {
             BulkOrder order = BulkOrder.of(number);
-            assertFails(Errno.EPERM, () -> run(order, USER, out, item));
+            if (order != null) {
+                assertFails(Errno.EPERM, () -> run(order, USER, out, item));
+            }
         }
     }
 
     @Test
     void aRequestThatIsCutOffIsRefused() throws Exception {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment whole = new FileRequest(ATTRIBUTE, List.of(new Item(1, 2, name("value")))).write(arena);
+            MemorySegment whole = new FileRequest(ATTRIBUTE, List.of(new Item(1, 2))).write(arena);
             MemorySegment out = MemorySegment.ofArray(new byte[1 << 20]);
             long attribute = Short.BYTES + ATTRIBUTE.length;
             for (long bytes = 0; bytes < whole.byteSize(); bytes++) {

@@ -490,7 +490,7 @@ public final class Releaser {
                 .filter(file -> !dryRun
                         && EarlyChecks.isSmall(file.state())
                         && file.rule().stub().equals(Stub.NONE))
-                .map(file -> new FileRequest.Item(file.ino(), file.facts().version(), new byte[0]))
+                .map(file -> new FileRequest.Item(file.ino(), file.facts().version()))
                 .toList();
         Set<Long> together = small.size() < 2 || !inTime.getAsBoolean() ? Set.of() : volume.releaseFiles(small);
         List<AttributeChange> marks = new ArrayList<>();

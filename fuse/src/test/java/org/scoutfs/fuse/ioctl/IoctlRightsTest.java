@@ -102,7 +102,6 @@ class IoctlRightsTest {
             case QUOTA_REPORT -> "quota owner";
             case WRITE, VERIFY, SURVEY, READ, REMOVE, SYNC, SYNC_ALL -> "names";
             case READ_FILES,
-                    RECORD_FILES,
                     REPLACE_RECORDS,
                     RECORD_COPIES,
                     FILE_FACTS,

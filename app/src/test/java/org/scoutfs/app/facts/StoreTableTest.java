@@ -118,7 +118,7 @@ class StoreTableTest {
     }
 
     private static List<String> retiring(StoreMarks marks) {
-        KnownStore old = new KnownStore(1, "old", "/cold", KnownStore.State.RETIRING, false, 2, NOW - 600);
+        KnownStore old = new KnownStore(1, "old", "/cold", KnownStore.State.RETIRING, 2, NOW - 600);
         ArchiveSettings settings = ArchiveSettings.NONE.with(old).with(TestFacts.active(2, "new", "/new"));
         return lines(listed(SOUND, old, new VolumeArchive("/mnt/a", settings, Roster.EMPTY, Map.of(1L, marks))));
     }

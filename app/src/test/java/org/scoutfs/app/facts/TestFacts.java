@@ -32,7 +32,7 @@ public final class TestFacts {
     }
 
     public static KnownStore active(long id, String name, String place) {
-        return new KnownStore(id, name, place, KnownStore.State.ACTIVE, false, 0, 0);
+        return new KnownStore(id, name, place, KnownStore.State.ACTIVE, 0, 0);
     }
 
     /** Returns the entry of an agent with a view of store 1. It archives into that store if it can write. */

@@ -16,7 +16,7 @@ import org.scoutfs.archive.status.StoreMarks;
 /** What waits for the administrator is a problem of the volume, with the command that ends it. */
 class VolumeArchiveTest {
     private static final KnownStore RETIRING =
-            new KnownStore(1, "cold", "/cold", KnownStore.State.RETIRING, false, 2, 0);
+            new KnownStore(1, "cold", "/cold", KnownStore.State.RETIRING, 2, 0);
 
     private static List<Problem> problems(ArchiveSettings settings, Map<Long, StoreMarks> marks) {
         return new VolumeArchive("/mnt/a", settings, Roster.EMPTY, marks).problems("1");

@@ -1,6 +1,5 @@
 package org.scoutfs.app.man;
 
-import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.scoutfs.common.command.CommandWithHelp;
@@ -10,9 +9,7 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code scoutfs completion}. */
 @Command(
@@ -44,10 +41,6 @@ public final class CompletionCommand extends CommandWithHelp implements Callable
         }
     }
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
-    private CommandSpec spec;
-
     @Parameters(
             index = "0",
             arity = "0..1",
@@ -60,10 +53,9 @@ public final class CompletionCommand extends CommandWithHelp implements Callable
 
     @Override
     public Integer call() {
-        CommandLine root = spec.root().commandLine();
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(AutoComplete.bash(root.getCommandName(), root));
-        out.flush();
+        CommandLine root = commandLine().getCommandSpec().root().commandLine();
+        out().print(AutoComplete.bash(root.getCommandName(), root));
+        out().flush();
         return 0;
     }
 }

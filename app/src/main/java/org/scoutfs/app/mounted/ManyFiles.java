@@ -126,8 +126,7 @@ final class ManyFiles {
 
     private static String whyNoWalk(Errno errno) {
         return errno == Errno.EINVAL
-                ? "--recursive needs a mount of this release: 'scoutfs restart DIR', or name the files with find and"
-                        + " xargs"
+                ? "the kernel module has no --recursive: name the files with find and xargs"
                 : "";
     }
 

@@ -1,0 +1,346 @@
+package org.scoutfs.app.it;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.InProcess;
+import org.scoutfs.mount.GoldenVolume.Row;
+import org.scoutfs.mount.ReleaseVolume;
+import org.scoutfs.mount.StoredVolumes;
+
+/**
+ * Each frozen site gives back all its files and all its kept states, and an agent goes on with it. A site is named
+ * after the commit that wrote it. The script {@code write-sites} beside the data shows how, and describes the lists.
+ */
+@Tag("slow")
+class FrozenSitesIT {
+    private static final int PORT = 23984;
+    private static final int TAPE_BLOCK_BYTES = 256 << 10;
+
+    /** The lists leave out larger files, which are nearly all holes. */
+    private static final long MAX_LISTED_BYTES = 1L << 30;
+
+    @TempDir
+    private Path dir;
+
+    private final Map<String, String> environment = new HashMap<>();
+    private final Map<String, Path> stores = new HashMap<>();
+
+    /** The present files, as {@code sha256sum} lists them. */
+    private String present = "";
+
+    private String states = "";
+
+    @BeforeEach
+    void requirePrograms() {
+        Programs.require("umount", "truncate", "sha256sum");
+    }
+
+    @Test
+    void formatOneWithStoreOne() throws Exception {
+        unpack("format1-0bd92da");
+        store("store", 1);
+        upgradeAndReadWhole();
+    }
+
+    @Test
+    void formatOneWithACatalog() throws Exception {
+        unpack("format1-7ff9044d");
+        store("store", 6);
+        upgradeAndReadWhole();
+    }
+
+    @Test
+    void storeOne() throws Exception {
+        unpackRelease("0bd92da");
+        store("store", 1);
+        readWhole("data/3");
+    }
+
+    @Test
+    void storeTwo() throws Exception {
+        unpack("holes-d77b9b92");
+        store("store", 2);
+        readWhole("huge");
+        try (TestVolume volume = mount()) {
+            archive("stage", "--all");
+            assertThat(Programs.shell(60, "cd '%s'; head -c 5 huge; tail -c 5 huge; stat -c %%s huge".formatted(top())))
+                    .isEqualTo("head\ntail\n" + ((257L << 30) + 5) + "\n");
+            volume.unmount();
+        }
+    }
+
+    @Test
+    void storeThree() throws Exception {
+        unpackRelease("c4b7f929");
+        states = "# 1798281032 /data store\n" + sumsOfRelease("/data/");
+        store("store", 3);
+        readWhole("data/3");
+    }
+
+    @Test
+    void storeFourWithShrunkPacks() throws Exception {
+        unpack("shrunk-a76c0c22");
+        store("store", 4);
+        readWhole("dir/1");
+    }
+
+    /** Rules keep half of the files only on tape. */
+    @Test
+    void storesFourAndFiveWithRules() throws Exception {
+        unpack("site-a76c0c22");
+        store("one", 5);
+        store("two", 4);
+        environment.put("SCOUTFS_TAPE_FOLDER", at("library"));
+        scoutfs("tape", "simulate", at("library"), "--cartridges", "1");
+        insert("T1");
+        scoutfs("tape", "attach", "--store", at("one"));
+        readWhole("tape-only/1");
+        assertThat(scoutfs("tape", "verify", "--store", at("one"), "T1")).contains("all is sound");
+        restoreFromCartridges("--last", "T1");
+    }
+
+    @Test
+    void storesFiveAndSixWithAnInheritedPast() throws Exception {
+        unpack("stores-7cac3497");
+        store("site/new", 6);
+        store("site/tape", 5);
+        attach("site/tape", "site/library");
+        readWhole("1");
+        restoreFromCartridges();
+    }
+
+    @Test
+    void storeFiveAlone() throws Exception {
+        unpack("tape-7ff9044d");
+        store("tape", 5);
+        attach("tape", "library");
+        restoreFromCartridges();
+        readWhole("dir/1");
+    }
+
+    @Test
+    void storeSixAfterTwoRetirements() throws Exception {
+        unpack("retired-7ff9044d");
+        store("third", 6);
+        readWhole("dir/1");
+    }
+
+    @Test
+    void storesSixAndSevenWithAThinnedPast() throws Exception {
+        unpack("thinned-7ff9044d");
+        store("open", 6);
+        store("sealed", 7);
+        environment.put("SCOUTFS_KEYS", at("keys"));
+        readWhole("dir/1");
+    }
+
+    private void upgradeAndReadWhole() throws Exception {
+        try (TestVolume volume = mount()) {
+            InProcess.Result refused = InProcess.run("archive", "run", "--once", "-p", top().toString());
+            assertThat(refused.exitCode()).isNotZero();
+            assertThat(refused.err()).contains("change-format-version");
+            volume.unmount();
+        }
+        scoutfs("change-format-version", "-F", at("meta.img"), at("data.img"));
+        readWhole("dir/1", "dir/12", "holes", "large", "renamed", "overwritten");
+    }
+
+    /** @param released files that the site has released, and that the agent must release again */
+    private void readWhole(String... released) throws Exception {
+        try (TestVolume volume = mount()) {
+            requireOffline(released);
+            for (Map.Entry<String, Path> store : stores.entrySet()) {
+                archive("store", "add", store.getKey(), store.getValue().toString());
+            }
+            readThroughAnAgent(top());
+
+            Files.writeString(top().resolve("added"), "added");
+            present += "279b8a60f444fa8b6275687ce7e44363d97f72f88e4a3285baf0d9ed812e4061  ./added\n";
+            archive("settings", "--min-copies=1", "--release-after=0", "--keep=0", "--settle=0");
+            assertThat(archive("run", "--once")).doesNotContain("new history");
+            requireOffline(released);
+            requireOffline("added");
+            archive("settings", "--release-after=never");
+            readStates();
+            assertThat(archive("verify", "--all")).contains("damaged or missing 0");
+
+            archive("prune", "--min-age=0", "--discard-past", "--force");
+            readThroughAnAgent(top());
+            volume.unmount();
+            volume.check();
+        }
+    }
+
+    private TestVolume mount() throws Exception {
+        // Another test may have a volume mounted at the address that this one names.
+        scoutfs("change-quorum-config", "-F", "-Q", "0,127.0.0.1," + PORT, at("meta.img"));
+        TestVolume volume = TestVolume.existing(dir);
+        volume.mount("");
+        return volume;
+    }
+
+    private void requireOffline(String... files) {
+        for (String file : files) {
+            InProcess.Result stat = InProcess.run("stat", "-s", "offline_blocks", top() + "/" + file);
+            assertThat(stat.out().strip()).as("%s %s", file, stat.err()).matches("[1-9][0-9]*");
+        }
+    }
+
+    private void readThroughAnAgent(Path top) throws Exception {
+        try (ArchiveAgent agent = new ArchiveAgent(top, "", dir.resolve("agent.log"), environment)) {
+            agent.start();
+            try {
+                requireFiles(top, present);
+            } catch (AssertionError e) {
+                throw new AssertionError("the agent says:\n" + agent.log(), e);
+            }
+            agent.stop();
+        }
+    }
+
+    private void readStates() throws Exception {
+        for (String state : states.splitWithDelimiters("(?m)^# ", 0)) {
+            if (state.contains("\n")) {
+                List<String> words = List.of(state.substring(0, state.indexOf('\n')).split(" "));
+                for (String store : words.subList(2, words.size())) {
+                    restore(store, words.get(0), Path.of(words.get(1)), state.substring(state.indexOf('\n') + 1));
+                }
+            }
+        }
+    }
+
+    private void restore(String store, String time, Path path, String sums) throws Exception {
+        Path tree = Files.createDirectory(dir.resolve(store + "-at-" + time));
+        Path into = Files.createDirectories(Path.of(tree + "/" + (path.getParent() == null ? "" : path.getParent())));
+        archive("restore", "-s", store, "--at=@" + time, "--path=" + path, "--into=" + into);
+        requireFiles(tree, sums);
+    }
+
+    private void restoreFromCartridges(String... options) throws Exception {
+        Path second = Files.createDirectory(dir.resolve("second"));
+        Programs.shell(10, "cd '%s'; truncate -s 64G meta.img data.img; cp -a '%s' library"
+                .formatted(second, environment.get("SCOUTFS_TAPE_FOLDER")));
+        String library = environment.put("SCOUTFS_TAPE_FOLDER", at("second/library"));
+        List<String> words = new ArrayList<>(List.of("archive", "restore", "--from-tape", "--only"));
+        words.addAll(List.of(options));
+        words.addAll(List.of("-Q", "0,127.0.0.1," + PORT, "--store", at("second/store")));
+        words.addAll(List.of(at("second/meta.img"), at("second/data.img")));
+        scoutfs(words.toArray(String[]::new));
+        try (TestVolume restored = TestVolume.existing(second)) {
+            restored.mount("");
+            readThroughAnAgent(restored.mountPoint());
+            restored.unmount();
+            restored.check();
+        }
+        environment.put("SCOUTFS_TAPE_FOLDER", library);
+    }
+
+    /** Requires that the tree has the listed files with their contents, and no others. */
+    private void requireFiles(Path tree, String sums) throws Exception {
+        Path list = Files.writeString(dir.resolve("sums"), sums, ISO_8859_1);
+        String script = "cd '%s'; sha256sum --quiet --strict -c '%s'; find . -type f -size -%dc -printf x";
+        assertThat(Programs.shell(300, script.formatted(tree, list, MAX_LISTED_BYTES)).length())
+                .as("files in %s", tree)
+                .isEqualTo(sums.lines().count());
+    }
+
+    private void unpack(String site) throws Exception {
+        StoredVolumes.unpack(site + ".tar.xz", dir);
+        Files.move(dir.resolve("meta"), dir.resolve("meta.img"));
+        Files.move(dir.resolve("data"), dir.resolve("data.img"));
+        present = Files.readString(StoredVolumes.copy(site + ".sha256", dir));
+        states = Files.readString(StoredVolumes.copy(site + ".states", dir));
+    }
+
+    private void unpackRelease(String commit) throws Exception {
+        ReleaseVolume.unpack(commit, dir);
+        Files.move(dir.resolve("v.meta"), dir.resolve("meta.img"));
+        Files.move(dir.resolve("v.data"), dir.resolve("data.img"));
+        present = sumsOfRelease("/");
+    }
+
+    private static String sumsOfRelease(String prefix) throws IOException {
+        StringBuilder sums = new StringBuilder();
+        for (Row row : ReleaseVolume.manifest()) {
+            if (row.content() != null && row.size() < MAX_LISTED_BYTES && row.path().startsWith(prefix)) {
+                String path = row.names().stream()
+                        .map(name -> new String(name, ISO_8859_1))
+                        .collect(Collectors.joining("/"));
+                String escaped = path.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+                sums.append("\\%s  ./%s\n".formatted(row.content(), escaped));
+            }
+        }
+        return sums.toString();
+    }
+
+    private void store(String place, int version) {
+        Path store = dir.resolve(place);
+        assertThat(store.resolve("store")).content().startsWith("scoutfs-archive " + version + " ");
+        stores.put(store.getFileName().toString(), store);
+    }
+
+    /** A tape store names the host that has its library. */
+    private void attach(String store, String library) throws Exception {
+        environment.put("SCOUTFS_TAPE_FOLDER", at(library));
+        scoutfs("tape", "attach", "--store", at(store));
+    }
+
+    /** Puts bare tape files into the library, which also wants the lengths of the blocks, with 0 for each filemark. */
+    private void insert(String barcode) throws IOException {
+        Path folder = Files.move(dir.resolve("lib/media/" + barcode), dir.resolve("library/cartridges/" + barcode));
+        ByteBuffer lengths = ByteBuffer.allocate(4096);
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.sorted().toList()) {
+                for (long left = Files.size(file); left > 0; left -= TAPE_BLOCK_BYTES) {
+                    lengths.putInt(TAPE_BLOCK_BYTES);
+                }
+                lengths.putInt(0);
+            }
+        }
+        Files.write(folder.resolve("blocks"), Arrays.copyOf(lengths.array(), lengths.position()));
+    }
+
+    private Path top() {
+        return dir.resolve("mnt");
+    }
+
+    private String at(String name) {
+        return dir.resolve(name).toString();
+    }
+
+    private String archive(String... words) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of("archive"));
+        all.addAll(List.of(words));
+        all.addAll(List.of("-p", top().toString()));
+        return scoutfs(all.toArray(String[]::new));
+    }
+
+    /** A command gets a process of its own only if it needs an environment. */
+    private String scoutfs(String... words) throws IOException, InterruptedException {
+        if (environment.isEmpty()) {
+            InProcess.Result result = InProcess.run(words);
+            String output = result.out() + result.err();
+            assertThat(result.exitCode()).as("%s: %s", List.of(words), output).isZero();
+            return output;
+        }
+        List<String> command = new ArrayList<>(ArchiveAgent.command(environment));
+        command.addAll(List.of(words));
+        return Programs.succeed(300, command);
+    }
+}

@@ -49,6 +49,7 @@
         <hadoop.version>3.5.0</hadoop.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jackson.version>3.2.4</jackson.version>
+        <jackson-jr.version>3.2.1</jackson-jr.version>
         <jazzer.version>0.30.0</jazzer.version>
         <jmh.version>1.37</jmh.version>
         <jspecify.version>1.0.1</jspecify.version>
@@ -197,6 +198,11 @@
                 <groupId>tools.jackson.core</groupId>
                 <artifactId>jackson-core</artifactId>
                 <version>${jackson.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>tools.jackson.jr</groupId>
+                <artifactId>jackson-jr-objects</artifactId>
+                <version>${jackson-jr.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.slf4j</groupId>

@@ -36,6 +36,11 @@
             <artifactId>jagged-x25519</artifactId>
         </dependency>
         <dependency>
+            <!-- For the report of a tape library. -->
+            <groupId>tools.jackson.jr</groupId>
+            <artifactId>jackson-jr-objects</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.tomlj</groupId>
             <artifactId>tomlj</artifactId>
         </dependency>

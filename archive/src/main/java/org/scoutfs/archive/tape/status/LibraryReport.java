@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.jr.ob.JSON;
 
 /**
- * What the agent with the drives knows about a tape store, kept as lines of the agent's status. No line changes while
- * the agent is idle.
+ * What the agent with the drives knows about a tape store, kept as JSON in one line of the agent's status. The
+ * line does not change while the agent is idle.
  *
  * @param problem why the devices cannot be reached; otherwise empty
  * @param alerts the TapeAlert flags of the changer
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record LibraryReport(
         String problem, List<Drive> drives, List<Flag> alerts, long loads, Stock stock, Counts counts, Queues queues) {
-    /** The prefix of the names of all status lines of this report. */
-    public static final String PREFIX = "library_";
+    /** The start of the status line with this report. */
+    public static final String PREFIX = "library";
 
     /**
      * The status of one drive.
@@ -115,97 +117,15 @@ public record LibraryReport(
     }
 
     public String lines() {
-        StatusLines to = new StatusLines(PREFIX)
-                .add("drives", drives.size())
-                .add("problem", problem)
-                .add("loads", loads)
-                .addAll("alert", texts(alerts))
-                .addWords("present", stock.present)
-                .addWords("in_mail_slots", stock.inMailSlots)
-                .addWords("wanted", stock.wanted)
-                .addWords("stuck", stock.stuck)
-                .addAll("left_out", stock.leftOut)
-                .add("cartridges", counts.all)
-                .add("free", counts.free)
-                .addWords("suspect", counts.suspect)
-                .addWords("only_disabled", counts.onlyDisabled)
-                .addWords("lost", counts.lost)
-                .addWords("unseen", counts.unseen)
-                .add("errors", counts.errors)
-                .add("bytes", counts.bytes)
-                .add("waiting_files", queues.files)
-                .add("waiting_bytes", queues.bytes)
-                .add("due", queues.dueSeconds)
-                .add("recalls", queues.recalls);
-        for (int i = 0; i < drives.size(); i++) {
-            Drive drive = drives.get(i);
-            String name = "drive_" + i + "_";
-            to.add(name + "use", drive.use)
-                    .add(name + "serial", drive.serial)
-                    .add(name + "device", drive.device)
-                    .add(name + "cartridge", drive.cartridge)
-                    .add(name + "why", drive.why)
-                    .add(name + "errors", drive.errors)
-                    .add(name + "cleaning", drive.needsCleaning)
-                    .addAll(name + "alert", texts(drive.alerts));
-        }
-        return to.text();
+        return PREFIX + " " + JSON.std.asString(this) + "\n";
     }
 
-    /** Parses the report from an agent's status. Returns null if the status has no library lines. */
+    /** Returns the report in an agent's status; null if it has none, or a damaged one. */
     public static @Nullable LibraryReport of(Map<String, String> status) {
-        StatusLines from = new StatusLines(PREFIX, status);
-        if (from.get("drives").isEmpty()) {
+        try {
+            return JSON.std.beanFrom(LibraryReport.class, status.getOrDefault(PREFIX, "null"));
+        } catch (JacksonException e) {
             return null;
         }
-        List<Drive> drives = new ArrayList<>();
-        for (String name = "drive_0_"; !from.get(name + "use").isEmpty(); name = "drive_" + drives.size() + "_") {
-            drives.add(new Drive(
-                    from.get(name + "serial"),
-                    from.get(name + "device"),
-                    from.get(name + "use"),
-                    from.get(name + "cartridge"),
-                    from.get(name + "why"),
-                    from.number(name + "errors"),
-                    from.get(name + "cleaning").equals("true"),
-                    flags(from.all(name + "alert"))));
-        }
-        return new LibraryReport(
-                from.get("problem"),
-                drives,
-                flags(from.all("alert")),
-                from.number("loads"),
-                new Stock(
-                        from.words("present"),
-                        from.words("in_mail_slots"),
-                        from.words("wanted"),
-                        from.words("stuck"),
-                        from.all("left_out")),
-                new Counts(
-                        from.number("cartridges"),
-                        from.number("free"),
-                        from.words("suspect"),
-                        from.words("only_disabled"),
-                        from.words("lost"),
-                        from.words("unseen"),
-                        from.number("errors"),
-                        from.number("bytes")),
-                new Queues(
-                        from.number("waiting_files"),
-                        from.number("waiting_bytes"),
-                        from.number("due"),
-                        from.number("recalls")));
-    }
-
-    private static List<String> texts(List<Flag> flags) {
-        return flags.stream().map(flag -> flag.number + " " + flag.text).toList();
-    }
-
-    private static List<Flag> flags(List<String> texts) {
-        return texts.stream()
-                .filter(text -> text.matches("\\d{1,2} .*"))
-                .map(text -> text.split(" ", 2))
-                .map(words -> new Flag(Integer.parseInt(words[0]), words[1]))
-                .toList();
     }
 }

@@ -19,6 +19,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.Explainer;
 import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.archive.tape.TapeFixture;
+import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.format.IndexMark;
@@ -55,6 +56,11 @@ class TapeLossReportsTest {
     }
 
     /** The lines of the agent. */
+    private boolean isReportedLost(String barcode) throws Exception {
+        LibraryReport report = LibraryReport.of(status());
+        return report != null && report.counts().lost().equals(List.of(barcode));
+    }
+
     private Map<String, String> status() throws Exception {
         return jobs.store().statuses().list().getFirst().values();
     }
@@ -82,10 +88,10 @@ class TapeLossReportsTest {
             site.start(0);
             jobs.inAgent("lose", "A1");
             assertThat(explain(damaged)).startsWith("1 of 2").contains("a copy is on a lost cartridge");
-            site.await("the loss is reported", () -> "A1".equals(status().get("library_lost")));
+            site.await("the loss is reported", () -> isReportedLost("A1"));
             jobs.inAgent("repack", "A1");
             assertThat(explain(sound)).startsWith("2 of 2").doesNotContain("cartridge");
-            site.await("the report ends", () -> !"A1".equals(status().get("library_lost")));
+            site.await("the report ends", () -> !isReportedLost("A1"));
         });
     }
 

@@ -168,7 +168,7 @@ final class StoreReport {
                 Long.toUnsignedString(position.seq()),
                 position.unarchivedFiles(),
                 AgentStatuses.KEEPS_CATALOG,
-                work != null && options.catalogMs() > 0);
+                work != null);
     }
 
     /** Returns the status lines about objects that are being restored from cold storage; empty if there are none. */

@@ -14,6 +14,7 @@ import org.scoutfs.archive.copy.BatchCopies;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -79,7 +80,7 @@ final class StoreTasks {
         this.copies = threads.workers("archive-copy", options.copies());
         History history = new History(context.volume(), store, context.stores().host(), roster.watch(store)::noteWrite);
         CopyOptions copying = new CopyOptions(
-                () -> options.settleSeconds(context.stores().settings()), options.once(), options.copies());
+                () -> context.stores().settings().value(Setting.SETTLE), options.once(), options.copies());
         Staging own = staging.until(() -> copiesStop.getAsBoolean());
         Archiver archiver = devices.has(store)
                 ? new Archiver(
@@ -150,11 +151,9 @@ final class StoreTasks {
                                         || work.lacksSettings()
                                         || work.archiver().isDue()
                                         || context.pressure().isUrgent() && !hurried));
-        if (options.catalogMs() > 0) {
-            String failure = "the catalog of names in " + store.location() + " is not up to date";
-            threads.loop("archive-catalog", failure, () -> keepCatalog(all));
-            threads.loop("archive-merge", failure, this::merge, () -> mergeDue);
-        }
+        String failure = "the catalog of names in " + store.location() + " is not up to date";
+        threads.loop("archive-catalog", failure, () -> keepCatalog(all));
+        threads.loop("archive-merge", failure, this::merge, () -> mergeDue);
     }
 
     private long archive() throws FsException, IOException, InterruptedException {
@@ -243,7 +242,7 @@ final class StoreTasks {
      * second step of an orderly stop.
      */
     boolean lastState(BooleanSupplier late) throws FsException, IOException, InterruptedException {
-        boolean current = options.catalogMs() == 0 || catalog.addState(this::lastPass, late);
+        boolean current = catalog.addState(this::lastPass, late);
         work.finish();
         return current;
     }

@@ -97,10 +97,15 @@ final class AgentDay {
         StringWriter problems = new StringWriter();
         AgentLog log = new AgentLog(new PrintWriter(new StringWriter()), new PrintWriter(problems, true), false);
         ReleasePolicy policy = new ReleasePolicy(AGE_SECONDS, 101, 101, 600);
-        AgentOptions options = new AgentOptions("", policy, false, false, false, 1, 1, 60_000, 60_000, 60_000, 10);
+        AgentOptions options = new AgentOptions("", false, false, false, 1, 1, 60_000, 60_000, 60_000, true);
         try (ArchiveStore store = ArchiveStore.open(root, 2)) {
-            Agent agent =
-                    TestContexts.agent(List.of(store), options, ((TestHost) mounts.host()).by(clock), log, _ -> volume);
+            Agent agent = TestContexts.agent(
+                    List.of(store),
+                    TestContexts.policy(policy, 10),
+                    options,
+                    ((TestHost) mounts.host()).by(clock),
+                    log,
+                    _ -> volume);
             FutureTask<Boolean> run = new FutureTask<>(agent::run);
             mounts.host().threads().platform("agent", run);
             for (int hour = 0; hour < HOURS; hour++) {

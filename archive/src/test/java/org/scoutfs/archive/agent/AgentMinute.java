@@ -15,7 +15,6 @@ import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.ProgramRecalls;
 import org.scoutfs.archive.stage.Staging;
@@ -94,8 +93,7 @@ public final class AgentMinute {
         History history = new History(volume, store, mounts.host());
         Staging staging = new Staging(TestContexts.of(volume, List.of(store), mounts.host(), log));
         Archiver archiver = new Archiver(staging, store, history, new CopyOptions(10, false, 1), threads);
-        AgentOptions options =
-                new AgentOptions("", ReleasePolicy.NEVER, false, false, false, 1, 1, PASS_MS, POLL_MS, MINUTE_MS, 10);
+        AgentOptions options = new AgentOptions("", false, false, false, 1, 1, PASS_MS, POLL_MS, MINUTE_MS, true);
         SessionThreads session = new SessionThreads(mounts.host(), volume, log, new StopSignal(clock));
         RosterWork roster = new RosterWork(staging.context(), List.of(store), true, false, options, session);
         try (store;

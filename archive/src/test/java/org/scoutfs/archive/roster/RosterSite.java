@@ -27,7 +27,6 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
@@ -78,7 +77,9 @@ final class RosterSite implements AutoCloseable {
     /** Runs a test in the simulation, and then stops the agents. */
     void run(Simulation.Body test) throws Exception {
         v.cluster.simulation.call(TimeUnit.HOURS.toNanos(2), () -> {
-            change(settings -> settings.learn(A, "tape", 1).learn(B, "disk", 1).with(Setting.SETTLE, 0L));
+            change(settings -> settings.withKnown(A, "tape", 1)
+                    .withKnown(B, "disk", 1)
+                    .with(Setting.SETTLE, 0L));
             TestContexts.acceptOneCopy(v.volume, v.clock());
             test.run();
             first.stop();
@@ -193,10 +194,9 @@ final class RosterSite implements AutoCloseable {
         }
 
         void start() {
-            AgentOptions options =
-                    new AgentOptions("/volume", Map.of(), false, false, false, 1, 1, 5000, 1000, 60_000, true);
+            AgentOptions options = new AgentOptions("/volume", false, false, false, 1, 1, 5000, 1000, 60_000, true);
             agent = new Agent(
-                    new AgentStores(List.of(), this::open),
+                    this::open,
                     options,
                     node.host,
                     log,

@@ -49,7 +49,7 @@ class PlacementTest {
     }
 
     private static KnownStore store(long id, String name, State state, long heir) {
-        return new KnownStore(id, name, "/" + id, state, false, heir, 0);
+        return new KnownStore(id, name, "/" + id, state, heir, 0);
     }
 
     private static RuleStores rules(String text, KnownStore... stores) throws BadRulesException {
@@ -141,7 +141,7 @@ class PlacementTest {
                     .matches(gap -> gap.text().contains("'on-site' has no store in use, since tape is lost"));
 
             f.change(now -> now.withNameFree("tape", C)
-                    .with(new KnownStore(C, "tape", f.path(C).toString(), State.ACTIVE, false, 0, 0)));
+                    .with(new KnownStore(C, "tape", f.path(C).toString(), State.ACTIVE, 0, 0)));
             v.awaitCopies(fresh, C);
             v.awaitCopies(old, A, C);
             f.change(now -> now.with(now.store(C).withName("renamed")));

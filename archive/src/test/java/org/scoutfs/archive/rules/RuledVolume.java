@@ -21,11 +21,11 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.ReleasePolicy;
@@ -98,9 +98,13 @@ public final class RuledVolume implements AutoCloseable {
     }
 
     public Agent agent(ReleasePolicy policy, List<ArchiveStore> with, boolean once, boolean dryRun) {
-        AgentOptions options = new AgentOptions("/volume", policy, false, once, dryRun, 1, 1, 5000, 1000, 20_000, 0);
         return TestContexts.agent(
-                with, options, node.host, log, _ -> new EmbeddedVolume(node.host, node.get(), cluster.meta::open));
+                with,
+                TestContexts.policy(policy, 0),
+                new AgentOptions("/volume", false, once, dryRun, 1, 1, 5000, 1000, 20_000, true),
+                node.host,
+                log,
+                _ -> new EmbeddedVolume(node.host, node.get(), cluster.meta::open));
     }
 
     public void start(ReleasePolicy policy) {
@@ -113,10 +117,9 @@ public final class RuledVolume implements AutoCloseable {
 
     /** Starts an agent that has its stores and settings from the volume. */
     public void start(StoreOpener.Places places) {
-        AgentOptions options =
-                new AgentOptions("/volume", Map.of(), false, false, false, 1, 1, 5000, 1000, 20_000, true);
+        AgentOptions options = new AgentOptions("/volume", false, false, false, 1, 1, 5000, 1000, 20_000, true);
         start(new Agent(
-                new AgentStores(List.of(), places),
+                places,
                 options,
                 node.host,
                 log,
@@ -245,7 +248,7 @@ public final class RuledVolume implements AutoCloseable {
                 file,
                 stores,
                 Obstacles.of(context, file, _ -> false),
-                Objects.requireNonNull(AgentDefaults.read(volume)),
+                ArchiveSettings.read(volume),
                 now());
     }
 

@@ -26,7 +26,7 @@ import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.release.OnlineFiles;
@@ -216,27 +216,20 @@ class RulesInAgentTest {
 
             v.setRules("[[rule]];release_after = 0");
             v.mark(file, IndexMark.Kind.RELEASE, 1000, 0);
-            setLearned(false);
             v.start(AT_ONCE, v.stores.subList(0, 1));
             v.pause(60);
             v.stop();
             assertThat(v.online(file)).isOne();
-            setLearned(true);
+            ArchiveSettings.change(
+                    v.volume,
+                    v.clock(),
+                    present -> new ArchiveSettings(present.stores().subList(0, 1), present.values(), 0));
 
             v.setRules("[[rule]];name = 'both';stores = ['tape', 'disk']");
             v.start(AT_ONCE, v.stores.subList(0, 1));
             v.pause(60);
             assertThat(v.log.troubles().lines()).contains("the rule 'both' names a store");
             assertThat(v.online(file)).isOne();
-        });
-    }
-
-    /** A store that was added, and not learned, is missing if an agent cannot open it. */
-    private void setLearned(boolean learned) throws Exception {
-        ArchiveSettings.change(v.volume, v.clock(), present -> {
-            KnownStore last = present.stores().getLast();
-            return present.with(new KnownStore(
-                    last.id(), last.name(), last.place(), last.state(), learned, 0, last.sinceSeconds()));
         });
     }
 
@@ -476,10 +469,11 @@ class RulesInAgentTest {
             assertThat(Obstacles.of(context, status, _ -> false).roomBytes()).isEqualTo(real.freeBytes() - leftFree);
 
             Obstacles full = new Obstacles(Set.of(), Set.of(), 0);
-            assertThat(Explanation.of(status, v.stores, full, new AgentDefaults(0, -1, 85), v.now())
+            ArchiveSettings releasing = ArchiveSettings.NONE.with(Setting.HIGH_WATER, 85L);
+            assertThat(Explanation.of(status, v.stores, full, releasing, v.now())
                             .text())
                     .startsWith("waits for room on the data device, until other files");
-            assertThat(Explanation.of(status, v.stores, full, new AgentDefaults(0, -1, 101), v.now())
+            assertThat(Explanation.of(status, v.stores, full, ArchiveSettings.NONE, v.now())
                             .text())
                     .isEqualTo("waits for room on the data device");
         });

@@ -62,7 +62,6 @@ final class Agents {
     AgentOptions options(boolean stageOnly, boolean once, boolean dryRun) {
         return new AgentOptions(
                 "/volume",
-                policy,
                 stageOnly,
                 once,
                 dryRun,
@@ -71,7 +70,7 @@ final class Agents {
                 intervalMs * world.pace,
                 world.tape == null ? 500 : 5000,
                 catalogMs * world.pace,
-                settleSeconds);
+                true);
     }
 
     /** Null if none runs there. */
@@ -97,7 +96,7 @@ final class Agents {
         process.onKill(one::stop);
         process.start("archive", () -> {
             one.agent = new Agent(
-                    process.agentStores(),
+                    process::open,
                     options,
                     process.host(),
                     process.log,

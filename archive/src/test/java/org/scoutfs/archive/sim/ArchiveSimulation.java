@@ -47,11 +47,11 @@ final class ArchiveSimulation {
                 if (restore == null) {
                     world.stores = world.tape == null ? stores(world, life.fsid, folder) : world.tape.stores(life.fsid);
                     life.mount();
-                    life.setMinCopies();
+                    life.setUpArchive();
                     confirmKeys(world, life);
                 } else {
                     restore.into(life);
-                    life.setMinCopies();
+                    life.setUpArchive();
                     confirmKeys(world, life);
                 }
                 // a restored volume may be lost before its agent has done anything

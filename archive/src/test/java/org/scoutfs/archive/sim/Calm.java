@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.prune.PruneOptions;
@@ -113,9 +114,9 @@ final class Calm {
     private void damageLastCopies() throws Exception {
         List<Node> two = List.of(addFile(), addFile());
         ReleasePolicy policy = agents.policy;
-        agents.policy = ReleasePolicy.NEVER;
+        life.setPolicy(ReleasePolicy.NEVER);
         life.await(life.commands.runOnce(false));
-        agents.policy = policy;
+        life.setPolicy(policy);
         life.await(life.commands.release(List.of(two.getLast()), false));
         for (Node file : two) {
             for (SimulatedStore store : world.stores) {
@@ -393,10 +394,11 @@ final class Calm {
             return;
         }
         ReleasePolicy policy = new ReleasePolicy(100 * Agents.MONTH_SECONDS, 90, 80, 600);
+        life.change(TestContexts.policy(policy, 10));
         world.clockRate = rate;
         agents.start(
                 new ProcessLife(world, first, ProcessLife.Role.AGENT, clock),
-                new AgentOptions("/volume", policy, false, false, false, 1, 1, 5000, 10_000, 60_000, 10));
+                new AgentOptions("/volume", false, false, false, 1, 1, 5000, 10_000, 60_000, true));
         life.advance(TimeUnit.HOURS.toNanos(1) / rate);
         List<SimulatedStore.Costs> before =
                 world.stores.stream().map(SimulatedStore::costs).toList();

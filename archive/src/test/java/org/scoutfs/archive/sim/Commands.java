@@ -294,7 +294,7 @@ final class Commands {
         return start("once", dryRun ? ProcessLife.Role.QUERY : ProcessLife.Role.AGENT, process -> {
             int durable = world.history.uncertain().first();
             Agent agent = new Agent(
-                    process.agentStores(),
+                    process::open,
                     options,
                     process.host(),
                     process.log,

@@ -6,11 +6,11 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileFacts;
@@ -33,7 +33,7 @@ final class MoverSite implements AutoCloseable {
         this(world, new VolumeLife(world, new RandomUser(world), hosts, (hosts + 4L) << 30));
         world.stores = ArchiveSimulation.stores(world, life.fsid, unused);
         life.mount();
-        life.setMinCopies();
+        life.setUpArchive();
     }
 
     MoverSite(World world, VolumeLife life) {
@@ -48,22 +48,12 @@ final class MoverSite implements AutoCloseable {
 
     /** Starts those that do not run. */
     void startAgents(int copies) {
+        life.change(TestContexts.policy(ReleasePolicy.NEVER, 0));
         for (Machine machine : life.machines) {
             if (life.agents.on(machine) == null) {
                 life.agents.start(
                         machine.process(ProcessLife.Role.AGENT),
-                        new AgentOptions(
-                                "/volume",
-                                Map.of(Setting.SETTLE, 0L),
-                                false,
-                                false,
-                                false,
-                                copies,
-                                64,
-                                1000,
-                                250,
-                                60_000,
-                                true));
+                        new AgentOptions("/volume", false, false, false, copies, 64, 1000, 250, 60_000, true));
             }
         }
     }

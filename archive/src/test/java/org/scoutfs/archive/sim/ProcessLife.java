@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.report.AgentLog;
@@ -242,7 +241,7 @@ final class ProcessLife {
     }
 
     /** The place of a store is its name. */
-    private ArchiveStore open(String place) throws IOException {
+    ArchiveStore open(String place) throws IOException {
         for (SimulatedStore store : world.stores) {
             if (store.toString().equals(place)) {
                 return store.open(this);
@@ -258,11 +257,6 @@ final class ProcessLife {
     /** Opens stores as a command does that has them after {@code --store}. */
     StoreOpener openNamed(List<SimulatedStore> stores, ArchiveSettings settings) throws FsException, IOException {
         return new StoreOpener(this::open, host, OPEN_NANOS).openNamed(places(stores), settings);
-    }
-
-    /** Returns the stores of an agent that has all after {@code --store}. */
-    AgentStores agentStores() {
-        return new AgentStores(places(world.stores), this::open);
     }
 
     /** Whether a message reports a fault that this process has met. */

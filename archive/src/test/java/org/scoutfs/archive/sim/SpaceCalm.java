@@ -6,9 +6,9 @@ import static org.scoutfs.archive.sim.SpaceFiles.MIB;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.sim.SimulatedStore.Fault;
 import org.scoutfs.archive.sim.SpaceFiles.File;
@@ -62,12 +62,12 @@ final class SpaceCalm {
 
     /** Starts those that do not run, with the default of {@code --keep}. */
     void startAgents() {
+        life.change(TestContexts.policy(new ReleasePolicy(-1, highPercent, -1, 0, true), 10));
         for (Machine machine : withAgents) {
             if (life.agents.on(machine) == null) {
-                Map<Setting, Long> given = Map.of(Setting.HIGH_WATER, (long) highPercent);
                 life.agents.start(
                         machine.process(ProcessLife.Role.AGENT),
-                        new AgentOptions("/volume", given, false, false, false, 32, 64, 5000, 250, 60_000, true));
+                        new AgentOptions("/volume", false, false, false, 32, 64, 5000, 250, 60_000, true));
             }
         }
     }

@@ -40,7 +40,6 @@ final class StoreChanges {
                 store.toString(),
                 store.toString(),
                 KnownStore.State.ACTIVE,
-                false,
                 0,
                 world.seconds());
         life.await(life.commands.changeSettings(now -> now.with(

@@ -13,9 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -178,17 +180,38 @@ final class VolumeLife implements AutoCloseable {
         }
     }
 
-    /** Seeds whose files keep two copies throughout run with the default. The others accept one copy. */
-    void setMinCopies() throws Exception {
-        Machine first = machines.getFirst();
+    /**
+     * Gives the volume its stores and settings. Seeds whose files keep two copies throughout run with the default of
+     * min-copies. The others accept one copy.
+     */
+    void setUpArchive() throws Exception {
         world.minCopies = world.stores.size() > 1
                         && world.tape == null
                         && Stream.of(Feature.DAMAGE, Feature.LOST_STORE, Feature.RETIRED_STORE, Feature.DIRECTORY)
                                 .noneMatch(world::has)
                 ? Setting.MIN_COPIES.defaultValue()
                 : 1;
-        cluster.run(() -> ArchiveSettings.change(
-                first.volume(), first.node.clock, settings -> settings.with(Setting.MIN_COPIES, world.minCopies)));
+        for (SimulatedStore store : world.stores) {
+            long id = store.direct().id();
+            change(settings -> settings.withKnown(id, store.toString(), world.seconds()));
+        }
+        change(settings -> settings.with(Setting.MIN_COPIES, world.minCopies));
+        setPolicy(agents.policy);
+    }
+
+    void setPolicy(ReleasePolicy policy) {
+        agents.policy = policy;
+        change(TestContexts.policy(policy, agents.settleSeconds));
+    }
+
+    /** Changes the settings in the volume, without meeting a fault. */
+    void change(ArchiveSettings.Change change) {
+        Machine first = machines.getFirst();
+        try {
+            cluster.run(() -> ArchiveSettings.change(first.volume(), first.node.clock, change));
+        } catch (Exception e) {
+            throw new IllegalStateException("cannot change the settings", e);
+        }
     }
 
     ArchiveSettings settings() throws Exception {

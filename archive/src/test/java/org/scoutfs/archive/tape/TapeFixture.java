@@ -337,8 +337,10 @@ public final class TapeFixture {
     }
 
     private Agent agent(int node, boolean once, Agent.Opener opener, Host on) throws IOException {
-        AgentOptions options = new AgentOptions("/volume", policy, stageOnly, once, false, 1, 2, 5000, 1000, 60_000, 0);
-        return new Agent(TestContexts.named(stores()), options, on, log, opener, TapeWork.of(access(node)));
+        AgentOptions options = new AgentOptions("/volume", stageOnly, once, false, 1, 2, 5000, 1000, 60_000, true);
+        List<ArchiveStore> all = stores();
+        Agent.Opener prepared = TestContexts.withSettings(opener, on, all, TestContexts.policy(policy, 0));
+        return new Agent(TestContexts.places(all), options, on, log, prepared, TapeWork.of(access(node)));
     }
 
     /** As {@code archive run --once}. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.files.FileStatuses;
-import org.scoutfs.archive.rules.AgentDefaults;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.archive.status.Obstacles;
@@ -52,11 +52,11 @@ class TapeProgressTest {
     }
 
     private String explain(long ino) throws Exception {
-        AgentDefaults defaults = AgentDefaults.read(site.volume);
+        ArchiveSettings settings = ArchiveSettings.read(site.volume);
         FileStatus file = new FileStatuses(TestContexts.of(site.volume, site.stores(), site.host, site.log)).read(ino);
         long now = site.host.clock().wallTime().seconds();
         Obstacles none = new Obstacles(Set.of(), Set.of(), Long.MAX_VALUE);
-        return Explanation.of(file, site.stores(), none, defaults, now).text();
+        return Explanation.of(file, site.stores(), none, settings, now).text();
     }
 
     private String command(String kind, String... arguments) throws Exception {

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.Explainer;
 import org.scoutfs.archive.status.Explanation;
@@ -42,10 +41,8 @@ class TapeLossReportsTest {
     }
 
     private String explain(long ino) throws Exception {
-        Explainer explainer = new Explainer(
-                TestContexts.of(site.volume, site.stores(), site.host, site.log),
-                _ -> false,
-                () -> new AgentDefaults(0, -1, 101));
+        Explainer explainer =
+                new Explainer(TestContexts.of(site.volume, site.stores(), site.host, site.log), _ -> false);
         Asker root = new Asker(0, 0, Set.of(), true, ino, List.of(), Set.of(), List.of());
         Explanation answer = Explanation.decode(explainer.answer(root, new byte[0]));
         return answer.copies() + " of " + answer.wanted() + ", " + answer.text();

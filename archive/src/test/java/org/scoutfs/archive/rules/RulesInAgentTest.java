@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -468,7 +469,7 @@ class RulesInAgentTest {
             ArchiveContext context = new ArchiveContext(v.volume, plain.stores(), plain.log(), () -> false, pressure);
             assertThat(Obstacles.of(context, status, _ -> false).roomBytes()).isEqualTo(real.freeBytes() - leftFree);
 
-            Obstacles full = new Obstacles(Set.of(), Set.of(), 0);
+            Obstacles full = new Obstacles(Set.of(), Set.of(), 0, Map.of(), false, null);
             ArchiveSettings releasing = ArchiveSettings.NONE.with(Setting.HIGH_WATER, 85L);
             assertThat(Explanation.of(status, v.stores, full, releasing, v.now())
                             .text())

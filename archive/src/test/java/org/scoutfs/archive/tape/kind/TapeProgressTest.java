@@ -55,7 +55,7 @@ class TapeProgressTest {
         ArchiveSettings settings = ArchiveSettings.read(site.volume);
         FileStatus file = new FileStatuses(TestContexts.of(site.volume, site.stores(), site.host, site.log)).read(ino);
         long now = site.host.clock().wallTime().seconds();
-        Obstacles none = new Obstacles(Set.of(), Set.of(), Long.MAX_VALUE);
+        Obstacles none = new Obstacles(Set.of(), Set.of(), Long.MAX_VALUE, Map.of(), false, null);
         return Explanation.of(file, site.stores(), none, settings, now).text();
     }
 

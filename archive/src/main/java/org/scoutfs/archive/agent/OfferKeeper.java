@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -138,7 +139,7 @@ final class OfferKeeper {
     }
 
     private ReleasePolicy policy() {
-        return options.policy(context.stores().settings());
+        return ReleasePolicy.of(context.stores().settings());
     }
 
     /**
@@ -155,7 +156,7 @@ final class OfferKeeper {
      */
     boolean updateOffer(@Nullable SpaceOffer present) throws FsException {
         boolean leader = leads.getAsBoolean();
-        long timeoutSeconds = options.spaceWaitSeconds(context.stores().settings());
+        long timeoutSeconds = context.stores().settings().value(Setting.SPACE_WAIT);
         boolean begins = leader && (!led || present != null && present.timeoutSeconds() != timeoutSeconds);
         boolean hasWatermarks = policy().hasWatermarks();
         SpaceOffer next;

@@ -85,7 +85,7 @@ final class ReleaseWork {
         this.releaser = releaser;
         this.options = options;
         this.settings = context.stores().settings();
-        this.policy = options.policy(settings);
+        this.policy = ReleasePolicy.of(settings);
         this.clock = context.clock();
         this.log = context.log();
         this.stop = context.stop();

@@ -69,7 +69,6 @@ final class ReviewWork {
     }
 
     private Reviewer begin() throws FsException {
-        options.defaults(stores.settings()).write(volume, book.indexes());
         return new Reviewer(volume, book, stores, log);
     }
 

@@ -1,5 +1,7 @@
 package org.scoutfs.archive.release;
 
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.volume.Volume;
 
@@ -24,9 +26,24 @@ public record ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, 
      */
     private static final long MIN_URGENT_BYTES = 64L << 20;
 
+    /** The default low watermark is this number of percentage points below the high watermark. */
+    private static final int WATER_PERCENT = 10;
+
     /** Creates a policy whose {@code keepSeconds} applies even while programs wait for space. */
     public ReleasePolicy(long afterSeconds, int highPercent, int lowPercent, long keepSeconds) {
         this(afterSeconds, highPercent, lowPercent, keepSeconds, false);
+    }
+
+    /** Returns the policy that the settings of a volume describe. */
+    public static ReleasePolicy of(ArchiveSettings settings) {
+        int high = Math.clamp(settings.value(Setting.HIGH_WATER), 0, Integer.MAX_VALUE);
+        long low = settings.value(Setting.LOW_WATER);
+        return new ReleasePolicy(
+                settings.value(Setting.RELEASE_AFTER),
+                high,
+                Math.clamp(low < 0 ? high - WATER_PERCENT : low, 0, high),
+                settings.value(Setting.KEEP),
+                !settings.values().containsKey(Setting.KEEP));
     }
 
     public boolean byAge() {

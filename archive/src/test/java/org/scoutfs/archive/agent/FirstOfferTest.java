@@ -6,7 +6,6 @@ import static org.scoutfs.archive.pool.StoresFixture.B;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,8 +71,8 @@ class FirstOfferTest {
             throws Exception {
         f.run(() -> {
             f.add(A);
-            AgentOptions options = new AgentOptions(
-                    "/volume", Map.of(Setting.HIGH_WATER, 85L), false, false, false, 1, 1, 5000, 250, 60_000, true);
+            f.change(settings -> settings.with(Setting.HIGH_WATER, 85L));
+            AgentOptions options = new AgentOptions("/volume", false, false, false, 1, 1, 5000, 250, 60_000, true);
             OfferKeeper keeper =
                     new OfferKeeper(f.context(), marks(), List.of(), () -> false, () -> "", true, () -> true, options);
             f.v.pause(ageSeconds);

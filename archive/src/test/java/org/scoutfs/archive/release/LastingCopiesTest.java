@@ -158,7 +158,7 @@ class LastingCopiesTest {
             f.add(A, B);
             long ino = archived("/file", A, B);
             f.release(ino);
-            f.set(B, KnownStore.State.OMITTED);
+            f.set(B, KnownStore.State.LOST);
             new Staging(f.context()).stageNow(ino);
             f.add(B);
             if (other.equals("damaged")) {

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.space.SpaceMarks;
 import org.scoutfs.archive.storage.DirectoryStorage;
@@ -104,7 +104,7 @@ final class ArchiveSteps {
             new NewStore(id, volume.fsid(), /* packs= */ true).create(storage);
         }
         KnownStore store =
-                new KnownStore(id, STORE_NAME, NameText.of(directory), KnownStore.State.ACTIVE, false, 0, 0);
+                new KnownStore(id, STORE_NAME, NameText.of(directory), KnownStore.State.ACTIVE, 0, 0);
         ArchiveSettings.change(volume, host.clock(), settings -> settings.with(store));
         set(Setting.MIN_COPIES, 1L);
         for (Map.Entry<Setting, Long> setting : EAGER.entrySet()) {
@@ -119,7 +119,6 @@ final class ArchiveSteps {
     private Agent agent(AgentLog log) {
         AgentOptions options = new AgentOptions(
                 NameText.of(tour.files.mountPoint()),
-                Map.of(),
                 /* stageOnly= */ false,
                 /* once= */ false,
                 /* dryRun= */ false,
@@ -129,9 +128,8 @@ final class ArchiveSteps {
                 POLL_MS,
                 /* catalogMs= */ TimeUnit.MINUTES.toMillis(1),
                 /* recalls= */ true);
-        AgentStores stores = new AgentStores(
-                List.of(),
-                place -> ArchiveStore.open(NameText.path(place), host.random().nextLong()));
+        StoreOpener.Places stores =
+                place -> ArchiveStore.open(NameText.path(place), host.random().nextLong());
         return new Agent(stores, options, host, log, _ -> stage.volume(), (_, _, _) -> Devices.NONE);
     }
 

@@ -43,6 +43,7 @@
         <awaitility.version>4.3.0</awaitility.version>
         <jagged.version>1.0.0</jagged.version>
         <tomlj.version>2.2.0</tomlj.version>
+        <roaringbitmap.version>1.6.30</roaringbitmap.version>
         <awssdk.version>2.59.7</awssdk.version>
         <commons-io.version>2.22.0</commons-io.version>
         <errorprone.version>2.52.0</errorprone.version>
@@ -244,6 +245,11 @@
                 <groupId>com.exceptionfactory.jagged</groupId>
                 <artifactId>jagged-x25519</artifactId>
                 <version>${jagged.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.roaringbitmap</groupId>
+                <artifactId>RoaringBitmap</artifactId>
+                <version>${roaringbitmap.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.tomlj</groupId>

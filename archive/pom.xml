@@ -41,6 +41,11 @@
             <artifactId>jackson-jr-objects</artifactId>
         </dependency>
         <dependency>
+            <!-- For sets of inode numbers. -->
+            <groupId>org.roaringbitmap</groupId>
+            <artifactId>RoaringBitmap</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.tomlj</groupId>
             <artifactId>tomlj</artifactId>
         </dependency>

@@ -66,9 +66,9 @@
  * <h2>Memory</h2>
  *
  * <p>Changes are sorted in 32 MiB; beyond that in temporary files that take about what the segment will. The set of
- * existing inodes takes a bit for each inode number that was assigned ({@link org.scoutfs.archive.catalog.InodeSet}):
+ * existing inodes takes up to a bit for each assigned inode number ({@link org.scoutfs.archive.catalog.InodeSet}):
  * 128 KiB for a million files, 128 MiB for a billion, and up to as much again for directories that are still to be
- * read. Beyond that the bits are in a temporary file, and the kernel keeps in memory what is used.
+ * read.
  */
 @NullMarked
 package org.scoutfs.archive.catalog;

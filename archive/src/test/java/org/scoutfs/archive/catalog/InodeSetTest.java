@@ -2,7 +2,6 @@ package org.scoutfs.archive.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
@@ -12,10 +11,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class InodeSetTest {
     @ParameterizedTest
-    @CsvSource({"1, 100, 1000", "2, 2, 1000000", "3, 0, 100000000", "4, 3, 9223372036854775807"})
-    void isASortedSet(long seed, int inMemory, long numbers) throws IOException {
+    @CsvSource({"1, 1000", "2, 1000000", "3, 100000000", "4, 9223372036854775807", "5, 17179869184"})
+    void isASortedSet(long seed, long numbers) {
         Random random = new Random(seed);
-        InodeSet set = new InodeSet(inMemory);
+        InodeSet set = new InodeSet();
         TreeSet<Long> model = new TreeSet<>(Long::compareUnsigned);
         for (int i = 0; i < 3000; i++) {
             long ino = random.nextInt(3) == 0 && !model.isEmpty()
@@ -38,9 +37,9 @@ class InodeSetTest {
     }
 
     @Test
-    void aCopyIsIndependentAlsoBeyondTheHeap() throws IOException {
+    void aCopyIsIndependent() {
         List<Long> inos = List.of(1L, 1L << 20, 1L << 40);
-        InodeSet set = new InodeSet(1);
+        InodeSet set = new InodeSet();
         for (long ino : inos) {
             assertThat(set.add(ino)).isTrue();
         }

@@ -136,7 +136,7 @@ public final class Catalog {
     }
 
     private static boolean isSameHistory(@Nullable StoreHistory history, CatalogState before, CatalogState next) {
-        // Older versions of ScoutFS recorded no histories, so a falling seq also counts as the start of a new history.
+        // A store may have no record of its histories, so a falling seq also counts as the start of a new history.
         boolean wentBack = before.number() != next.number() && Long.compareUnsigned(next.seq(), before.seq()) < 0;
         return !wentBack
                 && (history == null

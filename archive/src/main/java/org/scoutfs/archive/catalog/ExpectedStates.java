@@ -77,9 +77,7 @@ public final class ExpectedStates {
         return numbers;
     }
 
-    /**
-     * Expects the states that are there now, if the catalog has no note of them, as one of an earlier release has not.
-     */
+    /** Expects the states that are there now, if the catalog has no note of them. */
     public void begin() throws IOException {
         if (kept() != null) {
             return;

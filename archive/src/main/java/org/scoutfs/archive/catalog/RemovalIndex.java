@@ -33,7 +33,7 @@ public final class RemovalIndex {
         this.state = state;
         CatalogRecord coverage = state.record(0, Kind.VOLUME, COVERAGE);
         CatalogRecord superBlock = state.record(0, Kind.VOLUME, 0);
-        // An earlier release keeps the records of the index in its states, but adds none.
+        // A state may have the records of the index from the state before it, without its own removals.
         this.firstSeq = coverage != null
                         && superBlock != null
                         && Arrays.equals(

@@ -93,7 +93,7 @@ final class Retention {
     }
 
     /**
-     * Whether two consecutive states belong to one history. Older versions of ScoutFS recorded no histories, so a
+     * Whether two consecutive states belong to one history. A store may have no record of its histories, so a
      * falling seq also counts as a new one.
      */
     static boolean isOneHistory(CatalogState state, CatalogState next, List<Integer> begins) {

@@ -50,12 +50,12 @@
  *
  * <h2>The index of removals</h2>
  *
- * <p>{@link org.scoutfs.archive.catalog.RemovalIndex} has records of the kind {@code VOLUME} and the inode 0, which
- * earlier releases keep and ignore. Each value begins with the seq of a state, as 8 big-endian bytes.
+ * <p>{@link org.scoutfs.archive.catalog.RemovalIndex} has records of the kind {@code VOLUME} and the inode 0.
+ * Each value begins with the seq of a state, as 8 big-endian bytes.
  *
  * <pre>
  * part 2                  the first state that the index covers, then 8 bytes of the SHA-256 of the super block's record.
- *                         With another super block, an earlier release has written the state, and the index does not count
+ *                         With another super block, the index has not followed this state, and does not count
  * part 2^61 + directory   the last state after which this directory, or one below it, has lost a name
  * part 2^62 + hash        the last state in which a directory had a name that it has lost. The hash is 62 bits of the SHA-256
  *                         of the directory's number and the name. The empty name stands for all, and /INO for a subdirectory

@@ -286,7 +286,7 @@ public final class ContentsChoice {
 
     /**
      * Returns whether a record can belong to an inode. A data version above the inode's belongs to another history;
-     * restores by older versions of ScoutFS have left such records.
+     * a restored volume may have such records.
      */
     private static boolean canBelongTo(ArchiveRecord record, InodeItem item) {
         return item.size() != 0

@@ -64,8 +64,8 @@ public final class Handover {
     }
 
     /**
-     * Takes a retired store away from its volume, which can still stage from it. This stops older agents: they do not
-     * know that the store is retired, but they archive only into stores that their volume owns.
+     * Takes a retired store away from its volume, which can still stage from it. Agents archive only into stores
+     * that their volume owns.
      */
     public static void takeFromVolume(Volume volume, ArchiveStore store) throws IOException {
         if (Ownership.isOwner(volume, store)) {

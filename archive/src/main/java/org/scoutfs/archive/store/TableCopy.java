@@ -15,7 +15,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 /**
  * The object {@code tables/NAME}, which describes a pack or another object so that it need not be read, and is never
  * cold. It has a line {@code scoutfs-table 1 BYTES CHECKSUM}, then the index or table with which the described object
- * ends. Older versions of ScoutFS wrote no such copies.
+ * ends. An object may lack this copy.
  *
  * @param bytes the length of the described object
  * @param checksum the server's checksum of that object; empty if the server has none

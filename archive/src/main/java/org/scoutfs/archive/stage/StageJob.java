@@ -139,11 +139,6 @@ final class StageJob {
         return ino;
     }
 
-    /** Whether the job was started for a program that waits on this host. */
-    boolean isRecall() {
-        return recall;
-    }
-
     /** Whether a program on this host or on another one waits for the file. */
     boolean isAwaited() {
         return recall || windowParts >= 0;

@@ -14,7 +14,6 @@ import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PartSource;
-import org.scoutfs.archive.store.SharedSums;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -31,7 +30,6 @@ public final class Copier {
 
     private final ArchiveStore store;
     private final BooleanSupplier stop;
-    private final SharedSums sums;
 
     /**
      * A finished copy: its location in the store, and its sum.
@@ -46,14 +44,8 @@ public final class Copier {
      * @param stop when it returns true, running copies end without a result
      */
     public Copier(ArchiveStore store, BooleanSupplier stop) {
-        this(store, stop, new SharedSums());
-    }
-
-    /** Creates a copier that shares the sums of files with the copiers of other stores. */
-    Copier(ArchiveStore store, BooleanSupplier stop, SharedSums sums) {
         this.store = store;
         this.stop = stop;
-        this.sums = sums;
     }
 
     /**
@@ -78,19 +70,12 @@ public final class Copier {
      */
     public @Nullable Copied copy(FileVersion as, VolumeFile file, boolean unchanged, boolean given)
             throws IOException, FsException {
-        // Up to one part, the sum costs nothing. A file that changes may give each store other bytes.
-        return copy(as, file, unchanged, given, unchanged && as.size() > PART ? sums : new SharedSums());
-    }
-
-    private @Nullable Copied copy(FileVersion as, VolumeFile file, boolean unchanged, boolean given, SharedSums shared)
-            throws IOException, FsException {
         long size = as.size();
         boolean summed = ContentsSum.isAffordable(size, as.holeBytes(), given);
-        // Another thread may hash the parts after the first.
-        try (Arena arena = size > PART ? Arena.ofShared() : Arena.ofConfined();
+        try (Arena arena =  Arena.ofConfined();
                 ObjectWriter writer = store.write(withStoredBytes(as, file))) {
             if (summed) {
-                writer.beginSum(shared);
+                writer.beginSum();
             }
             MemorySegment buffer = arena.allocate(VolumeFile.wholeBlocks(Math.min(PART, size)), VolumeFile.BLOCK);
             for (long at = 0; at < size; ) {
@@ -115,13 +100,8 @@ public final class Copier {
             if (unchanged ? now.version() != as.version() : now.size() < size) {
                 return null;
             }
-            String sum = writer.sha256();
-            if (!summed || !sum.isEmpty()) {
-                return new Copied(writer.finish(), sum);
-            }
+            return new Copied(writer.finish(), writer.sha256());
         }
-        // Another copy has read other bytes. The records can only be compared if each has its own sum.
-        return copy(as, file, unchanged, given, new SharedSums());
     }
 
     /**

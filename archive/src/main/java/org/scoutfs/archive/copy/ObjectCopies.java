@@ -44,7 +44,7 @@ final class ObjectCopies {
 
     ObjectCopies(ArchiveContext context, ArchiveStore store, FileResults files) {
         this.store = store;
-        this.copier = new Copier(store, context.stop(), context.stores().sums());
+        this.copier = new Copier(store, context.stop());
         this.files = files;
         this.stop = context.stop();
     }

@@ -27,7 +27,6 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FailureDomain;
-import org.scoutfs.archive.store.SharedSums;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.StoreLink;
@@ -58,7 +57,6 @@ public final class StoreSet implements AutoCloseable {
     private final Map<Long, StoreHealth> health = new HashMap<>();
     private final Map<Long, Inheritance> inherited = new LinkedHashMap<>();
     private final Map<Long, FailureDomain> closedDomains = new ConcurrentHashMap<>();
-    private final SharedSums sums;
 
     /**
      * A store that could not be opened.
@@ -121,7 +119,6 @@ public final class StoreSet implements AutoCloseable {
         this.missing = List.copyOf(missing);
         this.settings = settings;
         this.host = host;
-        this.sums = new SharedSums(digest -> host.threads().platform("archive-digest", digest));
         stores.forEach(store -> health.put(store.id(), new StoreHealth(store, host, stores.size() == 1)));
         apply(settings);
         for (KnownStore retired : settings.stores()) {
@@ -263,11 +260,6 @@ public final class StoreSet implements AutoCloseable {
 
     public Host host() {
         return host;
-    }
-
-    /** Returns the sums of the files that are being copied into these stores. */
-    public SharedSums sums() {
-        return sums;
     }
 
     /**

@@ -25,7 +25,7 @@ public final class ObjectWriter implements AutoCloseable {
     private long written;
 
     private boolean ended;
-    private SharedSums.@Nullable Share sum;
+    private @Nullable ContentsSum sum;
 
     ObjectWriter(FileVersion file, Form form, ObjectTarget target, Reserve reserve) {
         this.file = file;
@@ -36,19 +36,11 @@ public final class ObjectWriter implements AutoCloseable {
 
     /** Makes the writer also compute the file's {@link ContentsSum}. Call it before the first part is added. */
     public void beginSum() {
-        beginSum(new SharedSums());
-    }
-
-    /** Like {@link #beginSum()}, but shares the work with the file's copies in other stores. */
-    public void beginSum(SharedSums sums) {
         assert size == 0 : "a sum begins after " + size + " bytes";
-        sum = sums.join(file);
+        sum = new ContentsSum();
     }
 
-    /**
-     * Returns the SHA-256 of the contents added so far. It is empty if {@link #beginSum} was not called, or if a copy
-     * that shares the sum has read other bytes.
-     */
+    /** Returns the SHA-256 of the contents added so far. It is empty if {@link #beginSum} was not called. */
     public String sha256() {
         return sum == null ? "" : sum.text();
     }
@@ -70,10 +62,11 @@ public final class ObjectWriter implements AutoCloseable {
         if (form != Form.FULL) {
             table.writeBytes(number(size / ArchiveStore.PART_BYTES));
         }
-        if (zero && sum != null) {
-            sum.addZeros(bytes);
+        if (sum != null) {
+            sum.add(part);
         }
-        table.writeBytes(zero || sum == null ? Digests.of(part) : sum.add(part));
+        // The sum of the first part is also its digest.
+        table.writeBytes(sum != null && size == 0 ? sum.digest() : Digests.of(part));
         if (form == Form.BLOCKS) {
             writeBlocks(part);
             table.writeBytes(number(written));

@@ -191,7 +191,7 @@ public final class SmallStaging {
             return Set.of();
         }
         long seconds = staging.clock.wallTime().seconds();
-        Set<Long> done = staging.marks.stage(files, seconds);
+        Set<Long> done = staging.volume.stageSmall(files);
         for (StagedFile file : files) {
             if (done.contains(file.ino())) {
                 staging.stores().recordUse(file.ino(), seconds);

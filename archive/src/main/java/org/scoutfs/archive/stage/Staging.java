@@ -41,7 +41,6 @@ public final class Staging {
     final StageSpace space;
     final SmallStaging small;
     final LoadRequests loadRequests;
-    final PlannedMarks marks;
     final LostFiles lost;
     final CopyAccess access;
 
@@ -69,7 +68,6 @@ public final class Staging {
         this.sources = new Sources(context, acceptsOlder);
         this.space = new StageSpace(volume, clock, context.pressure());
         this.loadRequests = new LoadRequests(clock);
-        this.marks = new PlannedMarks(context);
         this.onlineReads = new OnlineReads(volume);
         this.access = CopyAccess.RECALL;
         this.small = new SmallStaging(this);
@@ -94,7 +92,6 @@ public final class Staging {
         this.sources = others.sources;
         this.space = others.space;
         this.loadRequests = others.loadRequests;
-        this.marks = others.marks;
         this.lost = others.lost;
         this.onlineReads = others.onlineReads;
         this.access = access;

@@ -104,7 +104,7 @@ class EncryptedStoreTest {
 
         for (CopyLocation damaged : all.subList(2, 5)) {
             assertThatThrownBy(() -> store.open(damaged)).isInstanceOf(DamagedObjectException.class);
-            assertThat(store.rewrite(Map.of(damaged, copies.get(damaged)), 2)).isTrue();
+            store.rewrite(Map.of(damaged, copies.get(damaged)), 2);
         }
 
         for (CopyLocation location : all) {

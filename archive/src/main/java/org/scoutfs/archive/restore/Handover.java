@@ -64,8 +64,8 @@ public final class Handover {
     }
 
     /**
-     * Takes a retired store away from its volume, which can still stage from it. Agents archive only into stores
-     * that their volume owns.
+     * Takes a retired store away from its volume, which can still stage from it. A volume that goes back to a snapshot
+     * forgets that the store is retired, but it archives only into stores that it owns.
      */
     public static void takeFromVolume(Volume volume, ArchiveStore store) throws IOException {
         if (Ownership.isOwner(volume, store)) {

@@ -545,10 +545,9 @@ public final class ArchiveStore implements AutoCloseable {
      * lock.
      *
      * @param sound the sound objects, by the locations at which they belong
-     * @return false if an older agent is running that would not find the copies in another pack
      */
-    public boolean rewrite(Map<CopyLocation, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
-        return new PackRepair(this, sound).run(nowSeconds);
+    public void rewrite(Map<CopyLocation, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
+        new PackRepair(this, sound).run(nowSeconds);
     }
 
     /**
@@ -559,11 +558,6 @@ public final class ArchiveStore implements AutoCloseable {
         if (header.version() < VERSION) {
             updateHeader(StoreHeader::raised);
         }
-    }
-
-    boolean raiseUnlessUnknownToAnAgent(int version) throws IOException {
-        raiseVersion();
-        return true;
     }
 
     private void updateHeader(UnaryOperator<StoreHeader> change) throws IOException {

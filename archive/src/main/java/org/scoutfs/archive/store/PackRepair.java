@@ -41,14 +41,8 @@ final class PackRepair {
         });
     }
 
-    /**
-     * Writes the new pack and its list. Returns false if an older agent is running that would not find the copies in
-     * another pack.
-     */
-    boolean run(long nowSeconds) throws IOException {
-        if (!store.raiseUnlessUnknownToAnAgent(StoreHeader.MOVABLE)) {
-            return false;
-        }
+    /** Writes the new pack and its list. */
+    void run(long nowSeconds) throws IOException {
         SortedMap<Long, CopyLocation.Part> moved = new TreeMap<>();
         List<CopyLocation> written = new ArrayList<>();
         try (PackWriter writer = store.newPack(nowSeconds)) {
@@ -66,6 +60,5 @@ final class PackRepair {
             // A cold pack cannot be read back. The server has checked its checksum.
         }
         boolean _ = store.moved().amend(pack, moved);
-        return true;
     }
 }

@@ -48,8 +48,6 @@ record StoreHeader(
         TAPE
     }
 
-    static final int MOVABLE = 4;
-
     /** The most other volumes that may read this store. */
     static final int MAX_READERS = 16;
 

@@ -47,9 +47,9 @@ mkdir "$work/volume"
 truncate -s 64G "$work/meta" "$work/data"
 "$scoutfs" mkfs -Q 0,127.0.0.1,42000 "$work/meta" "$work/data" > /dev/null
 "$scoutfs" mount -o "quorum_slot_nr=0,metadev_path=$work/meta" --log "$work/daemon.log" "$work/data" "$work/volume"
-"$scoutfs" archive init -p "$work/volume" --store "$work/store" > /dev/null
+"$scoutfs" archive store add -p "$work/volume" store "$work/store" > /dev/null
 echo contents > "$work/volume/file"
-"$scoutfs" archive run --once -p "$work/volume" --store "$work/store" > /dev/null
+"$scoutfs" archive run --once -p "$work/volume" > /dev/null
 
 printf '%-14s %22s   %22s\n' '' elapsed 'processor time'
 printf '%-14s %7s %7s %6s   %7s %7s %6s\n' '' before after ratio before after ratio

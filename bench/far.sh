@@ -22,7 +22,7 @@ enter_private 3600 "$@"
 files=${1:-200}
 mib=${2:-2}
 mnt=$work/mnt
-store=(-p "$mnt" --store s3://bench/files --endpoint http://127.0.0.1:9001)
+store=(-p "$mnt" --store far)
 export AWS_ACCESS_KEY_ID=bench AWS_SECRET_ACCESS_KEY=benchbench AWS_EC2_METADATA_DISABLED=true
 export RCLONE_CONFIG=/dev/null RCLONE_S3_PROVIDER=Minio RCLONE_S3_ENV_AUTH=true RCLONE_S3_ENDPOINT=http://127.0.0.1:9001
 unset AWS_CA_BUNDLE
@@ -54,7 +54,7 @@ head -c $((files * mib))M /dev/urandom | split --bytes "${mib}M" --numeric-suffi
 mkdir "$mnt/files"
 cp "$work"/plain/* "$mnt/files"
 sync -f "$mnt"
-quiet "$scoutfs" archive init "${store[@]}"
+quiet "$scoutfs" archive store add -p "$mnt" far s3://bench/files --endpoint http://127.0.0.1:9001
 quiet "$scoutfs" archive settings -p "$mnt" --min-copies 1
 
 measure "rclone copy, to the bucket" rclone copy "$work/plain" :s3:rclone
@@ -63,13 +63,13 @@ rm -r "$work/fetched"
 # It hashes nothing and keeps no books, and so shows what the processors allow.
 measure "a client that only transfers" rclone copy --transfers 32 --s3-upload-concurrency 32 --s3-chunk-size 16M --s3-upload-cutoff 16M \
     --s3-disable-checksum --ignore-checksum --s3-no-head --no-check-dest "$work/plain" :s3:rclone/again
-measure "archive run --once" "$scoutfs" archive run "${store[@]}" --once
+measure "archive run --once" "$scoutfs" archive run -p "$mnt" --once
 measure "archive verify DIR" "$scoutfs" archive verify "${store[@]}" "$mnt/files"
 measure "archive release DIR" "$scoutfs" archive release "${store[@]}" "$mnt/files"
 measure "archive stage DIR" "$scoutfs" archive stage "${store[@]}" "$mnt/files"
 measure "archive release DIR, just staged" "$scoutfs" archive release "${store[@]}" "$mnt/files"
 
-"$scoutfs" archive run "${store[@]}" > "$work/agent.log" 2>&1 &
+"$scoutfs" archive run -p "$mnt" > "$work/agent.log" 2>&1 &
 agent=$!
 until grep -q "this agent archives" "$work/agent.log"; do
     kill -0 "$agent"

@@ -157,9 +157,11 @@ def disasters(site: Site) -> None:
             # While it ends, the agent of a small site finishes its catalog.
             agent.close()
             site.archive("run", "--once")
+    site.archive("settings", "--release-after=0s")
     with job(site, "new rules and one release"):
         site.set_rule("a")
-        site.archive("run", "--once", "--release-after=0s")
+        site.archive("run", "--once")
+    site.archive("settings", "--unset=release-after")
     with job(site, "store add"):
         site.archive("store", "add", "c", site.place("c"), *ENDPOINT)
         site.archive("run", "--once")

@@ -122,7 +122,8 @@ measure_peer() {
     write_ms=$ms
     write_busy=$busy
     on_all unmount_if_other
-    start_agent 0 --once --release-after 0
+    quiet "$scoutfs" archive settings -p host0 --release-after 0 --min-copies 1
+    start_agent 0 --once
     start=$(now_ms)
     busy=$(busy_ms)
     wait "${agents[0]}" || { tail agent0.log >&2; exit 1; }

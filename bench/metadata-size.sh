@@ -55,9 +55,9 @@ for i in range(int(sys.argv[2])):
 END
 report "name and contents"
 
-"$scoutfs" archive init -p "$work/mnt" --store "$work/store" --packed > /dev/null
-"$scoutfs" archive settings -p "$work/mnt" --min-copies 1 > /dev/null
-"$scoutfs" archive run -p "$work/mnt" --store "$work/store" --once --release-after 0s > "$work/archive.log" 2>&1
+"$scoutfs" archive store add -p "$work/mnt" store "$work/store" --packed > /dev/null
+"$scoutfs" archive settings -p "$work/mnt" --min-copies 1 --release-after 0 > /dev/null
+"$scoutfs" archive run -p "$work/mnt" --once > "$work/archive.log" 2>&1
 [[ $("$scoutfs" usage --json --depth 0 "$work/mnt") == *'"online_bytes":0,'* ]] || { cat "$work/archive.log" >&2; exit 1; }
 report "archived and released"
 

@@ -24,7 +24,7 @@ files=${1:-100000}
 steps=" ${*:2} "
 [[ $# -gt 1 ]] || steps=" restic verify stage grep request fairness restic-volume "
 mnt=$work/mnt
-store=(-p "$mnt" --store s3://bench/files --endpoint http://127.0.0.1:9000)
+store=(-p "$mnt" --store far)
 export AWS_ACCESS_KEY_ID=bench AWS_SECRET_ACCESS_KEY=benchbench AWS_EC2_METADATA_DISABLED=true
 export RESTIC_REPOSITORY=s3:http://127.0.0.1:9000/restic RESTIC_PASSWORD=bench RESTIC_CACHE_DIR=$work/restic-cache
 
@@ -57,7 +57,7 @@ read_one() {
 }
 
 start_agent() {
-    "$scoutfs" archive run "${store[@]}" --catalog-interval 0 > "$work/agent.log" 2>&1 &
+    "$scoutfs" archive run -p "$mnt" --catalog-interval 1d > "$work/agent.log" 2>&1 &
     agent=$!
     until grep -q "this agent archives" "$work/agent.log"; do
         kill -0 "$agent"
@@ -90,10 +90,10 @@ with tarfile.open(fileobj=sys.stdout.buffer, mode="w|") as tar:
         tar.addfile(file, io.BytesIO(os.urandom(file.size)))
 EOF
 "$scoutfs" copy - "$mnt/" < "$work/files.tar" > /dev/null
-quiet "$scoutfs" archive init "${store[@]}"
+quiet "$scoutfs" archive store add -p "$mnt" far s3://bench/files --endpoint http://127.0.0.1:9000
 quiet "$scoutfs" archive settings -p "$mnt" --min-copies 1
 sync
-measure "archive run --once" "$scoutfs" archive run "${store[@]}" --once
+measure "archive run --once" "$scoutfs" archive run -p "$mnt" --once
 
 if wanted restic; then
     quiet restic init

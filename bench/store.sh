@@ -2,7 +2,7 @@
 # Archives many files of 4 KiB into an S3 server on the same machine, S3Proxy on files, and prints files per second, objects, and the agent's largest
 # memory. Needs root, FUSE, and what `mvn -pl app -am test-compile` leaves.
 #
-#   bench/run store [FILES [OPTION...]]      default 1000000; the options are those of 'archive run', such as --catalog-interval 0
+#   bench/run store [FILES [OPTION...]]      default 1000000; the options are those of 'archive run', such as --copies 8
 #
 #   BENCH_DIR   where volume and bucket lie, default: a new directory below TMPDIR or /tmp; 8 KiB for each file
 #   BENCH_MIB   also one file of so many MiB, default 0
@@ -67,10 +67,9 @@ if ((${BENCH_MIB:-0} > 0)); then
 fi
 sync -f "$work/mnt"
 
-store=(-p "$work/mnt" --store s3://bench/files --endpoint "http://127.0.0.1:$((port + 1))")
-"$scoutfs" archive init "${store[@]}"
+"$scoutfs" archive store add -p "$work/mnt" far s3://bench/files --endpoint "http://127.0.0.1:$((port + 1))"
 "$scoutfs" archive settings -p "$work/mnt" --min-copies 1 > /dev/null
-"$scoutfs" archive run "${store[@]}" --once "${@:2}" > "$work/run.log" 2>&1 &
+"$scoutfs" archive run -p "$work/mnt" --once "${@:2}" > "$work/run.log" 2>&1 &
 agent=$!
 until grep -q "this agent archives" "$work/run.log"; do
     kill -0 "$agent" || { cat "$work/run.log" >&2; exit 1; }

@@ -109,7 +109,7 @@ class Site:
         if self.case.encrypted:
             run("age-keygen", "-o", key)
             os.environ["SCOUTFS_KEYS"] = str(key)
-        self.archive("settings", "--min-copies=1")
+        self.archive("settings", "--min-copies=1", "--settle=0")
         for store in self.stores:
             self.archive("store", "add", store, f"s3://ours/{name}/{store}", "--endpoint", self.case.endpoint, "--ca-bundle", Path("certs/public.crt").resolve(),
                          *["--key", key] * self.case.encrypted)
@@ -174,7 +174,7 @@ class Site:
 
     def with_agent(self, rounds: int) -> None:
         log = self.top / "agent.log"
-        agent = start("agent", log, SCOUTFS, "archive", "run", "-p", self.mount, "--settle=0", f"--catalog-interval={CATALOG_SECONDS}s",
+        agent = start("agent", log, SCOUTFS, "archive", "run", "-p", self.mount, f"--catalog-interval={CATALOG_SECONDS}s",
                       SCOUTFS_JAVA_OPTS=os.environ.get("BENCH_AGENT_OPTS", ""))
         while b"this agent archives" not in log.read_bytes():
             if agent.poll() is not None:

@@ -12,8 +12,7 @@ class HelpLayoutTest {
     @Test
     void commonOptionsComeFirst() {
         assertThat(InProcess.run("archive", "run", "--help").out())
-                .containsSubsequence(
-                        "  -p, --path", "  --once", "  -s, --store", "  --poll-ms", "  --region", "  -?, --help");
+                .containsSubsequence("  -p, --path", "  --once", "  --poll-ms", "  --region", "  -?, --help");
     }
 
     @Test
@@ -33,7 +32,7 @@ class HelpLayoutTest {
 
     @Test
     void examplesStayOnOneLine() {
-        assertThat(InProcess.run("archive", "run", "--help").out())
-                .contains("--store /mnt/cold --high-water 85 --low-water 75\n");
+        assertThat(InProcess.run("archive", "settings", "--help").out())
+                .contains("/mnt/volume --high-water 85 --low-water 75 --keep-past 90d\n");
     }
 }

@@ -7,7 +7,6 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
@@ -72,16 +71,6 @@ public final class TestContexts {
         return new RecallQueue(staging, threads, new RecallQueue.Capacity(1, 1), RecallLane.NONE);
     }
 
-    /** Names stores in directories to an agent. They stay usable when it closes them. */
-    public static AgentStores named(List<ArchiveStore> stores) {
-        return new AgentStores(
-                stores.stream().map(ArchiveStore::location).toList(),
-                place -> stores.stream()
-                        .filter(store -> store.location().equals(place))
-                        .findFirst()
-                        .orElseThrow(() -> new IOException(place + " is not mounted")));
-    }
-
     /** Opens stores that a test holds. They stay usable when an agent closes them. */
     public static StoreOpener.Places places(List<ArchiveStore> stores) {
         return place -> stores.stream()
@@ -127,12 +116,6 @@ public final class TestContexts {
             Agent.Opener opener) {
         Agent.Opener prepared = withOneCopy(withSettings(opener, host, stores, change), host);
         return new Agent(places(stores), options, host, log, prepared, (_, _, _) -> Devices.NONE);
-    }
-
-    /** Returns an agent without drives, which releases onto one copy. */
-    public static Agent agent(
-            List<ArchiveStore> stores, AgentOptions options, Host host, AgentLog log, Agent.Opener opener) {
-        return new Agent(named(stores), options, host, log, withOneCopy(opener, host), (_, _, _) -> Devices.NONE);
     }
 
     /** Returns an opener that lets the volume release onto one copy, unless a test has set another number. */

@@ -28,7 +28,6 @@ import picocli.CommandLine.Spec;
         subcommands = {
             StoreCommand.class,
             SettingsCommand.class,
-            InitCommand.class,
             RunCommand.class,
             StatusCommand.class,
             VerifyCommand.class,
@@ -58,7 +57,7 @@ public final class ArchiveCommand extends CommandWithHelp implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "name what to do: store, settings, init, run, status, verify, release, stage, state, sums, pin, unpin,"
+                "name what to do: store, settings, run, status, verify, release, stage, state, sums, pin, unpin,"
                         + " rules, explain, log, ls, deleted, undelete, requests, restore, adopt, prune");
     }
 }

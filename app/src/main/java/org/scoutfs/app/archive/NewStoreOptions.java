@@ -94,8 +94,8 @@ final class NewStoreOptions {
         return !packed && contents == null && tape == null;
     }
 
-    /** Rejects options that cannot be combined, or that cannot be used for this number of stores. */
-    void check(int stores) throws FsException {
+    /** Rejects options that cannot be combined. */
+    void check() {
         if (tape != null && (packed || contents != null)) {
             throw new ParameterException(spec.commandLine(), "--tape goes with neither --packed nor --contents");
         }
@@ -106,10 +106,6 @@ final class NewStoreOptions {
             throw new ParameterException(spec.commandLine(), "--batch and --wait need --tape");
         }
         Attachment _ = attachment();
-        if (contents != null && stores > 1) {
-            throw new FsException(
-                    Errno.EINVAL, "--contents is for one store: create each store with a separate command");
-        }
     }
 
     boolean allowsPublic() {
@@ -135,8 +131,8 @@ final class NewStoreOptions {
         return new FsException(
                 Errno.EPERM,
                 Storages.withoutOptions(place) + " answers requests without keys, so anybody could read all files",
-                new Advice("remove the anonymous access from the bucket, encrypt a new store with 'scoutfs archive"
-                        + " store add --key', or give --insecure-public"));
+                new Advice("remove the anonymous access from the bucket, encrypt a new store with --key, or give"
+                        + " --insecure-public"));
     }
 
     /** Comes before the store is made, because an existing store cannot get a key. */

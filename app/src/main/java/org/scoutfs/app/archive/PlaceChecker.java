@@ -42,7 +42,7 @@ record PlaceChecker(ArchiveSettings settings, StorageOptions buckets, Host host)
     }
 
     /** Throws if a place is a directory that the next boot empties. */
-    static void requireNotInMemory(String place) throws FsException {
+    private static void requireNotInMemory(String place) throws FsException {
         if (!Storages.isRemote(place) && FailureDomain.of(NameText.path(place)).equals(FailureDomain.MEMORY)) {
             throw new FsException(
                     Errno.EINVAL,

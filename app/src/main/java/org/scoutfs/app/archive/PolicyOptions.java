@@ -8,7 +8,7 @@ import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.value.TimeSpan;
 import picocli.CommandLine.Option;
 
-/** The options that exist both as settings of a volume and as options of an agent. */
+/** The options of {@code archive settings} that say when files are archived and released. */
 final class PolicyOptions {
     @Option(
             names = "--release-after",

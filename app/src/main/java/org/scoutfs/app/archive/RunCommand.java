@@ -2,13 +2,14 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.agent.AgentStores;
-import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.drives.TapeAccess;
 import org.scoutfs.archive.volume.MountedVolume;
@@ -16,6 +17,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.command.HelpLayout;
+import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.common.system.Signals;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
 
 /** {@code scoutfs archive run}: runs the archive agent. */
 @Command(
@@ -39,18 +42,15 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The agent uses the stores and settings of the volume, and follows their changes: see"
-                    + " 'scoutfs archive store' and 'scoutfs archive settings'. An option overrides the setting"
-                    + " with the same name. Stores given with --store are added to the volume. If a later agent"
-                    + " leaves out a store that was added this way, the volume stops using it.",
+                    + " 'scoutfs archive store' and 'scoutfs archive settings'.",
             "",
-            "Time spans are written as 90s, 1h30m, 30d or 2w. Without release-after and high-water,"
+            "Without the settings release-after and high-water,"
                     + " files are released only by rules or on request: see 'scoutfs archive rules'.",
             "",
             "Examples:",
             "  scoutfs archive run -p /mnt/volume",
             "  scoutfs archive run -p /mnt/volume --once        archive all there is, then end",
-            "  scoutfs archive run -p /mnt/volume --dry-run --release-after 30d",
-            "  scoutfs archive run -p /mnt/volume --store /mnt/cold --high-water 85 --low-water 75"
+            "  scoutfs archive run -p /mnt/volume --dry-run     list what it would do"
         })
 public final class RunCommand extends CommandWithHelp implements Callable<Integer> {
     private static final int THREADS_MAX = 64;
@@ -60,10 +60,13 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     private CommandSpec spec;
 
     @Mixin
-    private ArchiveTarget target = new ArchiveTarget();
+    private VolumePath mount = new VolumePath();
 
     @Mixin
-    private PolicyOptions policy = new PolicyOptions();
+    private S3Options buckets = new S3Options();
+
+    @Unmatched
+    private List<String> unmatched = new ArrayList<>();
 
     @Option(
             names = "--stage-only",
@@ -133,36 +136,28 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             converter = Seconds.class,
             defaultValue = "1m",
             description = "Save a state of the catalog (names and attributes) in the store this often, so that the"
-                    + " volume can be restored from it. 0 means never. Default: ${DEFAULT-VALUE}.")
+                    + " volume can be restored from it. Default: ${DEFAULT-VALUE}.")
     private long catalogInterval;
 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
         AgentOptions options = options();
+        if (!unmatched.isEmpty()) {
+            throw MisplacedOptions.refusal(spec.commandLine(), unmatched, mount.get(), buckets);
+        }
+        buckets.forMount(ArchiveTarget.mountPoint(mount.get()));
         try (Host host = Host.system()) {
             Agent agent = new Agent(
-                    new AgentStores(places(), target.stores().opener(host)),
+                    place -> Storages.openStore(place, buckets, host),
                     options,
                     host,
-                    target.log(),
+                    ArchiveTarget.log(spec),
                     new Mounts(),
                     TapeWork.of(TapeAccess.ofHost()));
             Signals.on("TERM", agent::stop);
             Signals.on("INT", agent::stop);
             return agent.run() ? 0 : Failures.FAILED;
         }
-    }
-
-    private List<String> places() throws FsException {
-        StoreOptions stores = target.stores();
-        stores.forMount(target.mountPath());
-        ArchiveSettings settings = ArchiveSettings.NONE;
-        if (!stores.isEmpty()) {
-            try (Volume volume = new MountedVolume(target.mountPath())) {
-                settings = ArchiveSettings.read(volume);
-            }
-        }
-        return stores.places(settings);
     }
 
     private static final class Mounts implements Agent.Opener {
@@ -182,14 +177,12 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     }
 
     private AgentOptions options() {
-        String problem = PolicyOptions.watermarkProblem(policy.given());
-        check(problem.isEmpty(), problem);
+        check(catalogInterval > 0, "--catalog-interval must be above 0, since only the catalog has the names of files");
         check(copies > 0 && copies <= THREADS_MAX, "--copies must be 1 to " + THREADS_MAX);
         check(stages > 0 && stages <= THREADS_MAX, "--stages must be 1 to " + THREADS_MAX);
         check(pollMs > 0, "--poll-ms must be above 0");
         return new AgentOptions(
-                target.mountPath(),
-                policy.given(),
+                mount.get(),
                 stageOnly,
                 once,
                 dryRun,

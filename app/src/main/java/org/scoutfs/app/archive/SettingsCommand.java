@@ -31,8 +31,7 @@ import picocli.CommandLine.Option;
         name = "settings",
         description = {
             "Show or change when files are archived and released, and how much of the past is kept.",
-            "The volume keeps the settings, so the agents of all hosts follow them within seconds. An"
-                    + " option of an agent overrides the setting with the same name."
+            "The volume keeps the settings, so the agents of all hosts follow them within seconds."
         },
         footer = {
             "",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
         name = "accept-fewer",
         description = {
             "Accept that the volume has fewer stores than it had.",
-            "After a store is lost, omitted, or retired without a replacement, 'scoutfs status' warns that files get"
+            "After a store is lost, or retired without a replacement, 'scoutfs status' warns that files get"
                     + " fewer copies. Adding a store ends the warning, and so does this command. The next loss of a"
                     + " store raises it again."
         },

@@ -7,8 +7,10 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.ArchiveSettings.MinCopies;
 import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
@@ -87,7 +89,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         if (given.isBlank()) {
             throw mistake("PLACE is a directory, or s3://BUCKET/PREFIX");
         }
-        layout.check(1);
+        layout.check();
         KnownKey key = key();
         AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
         try (Host host = Host.system();
@@ -128,7 +130,14 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 }
                 long now = host.clock().wallTime().seconds();
                 KnownStore former = stores.settings().findStore(name);
-                ArchiveSettings changed = stores.change(present -> with(present, store, place, now));
+                boolean used = Ownership.isOwner(stores.volume(), store) && store.position().seq() != 0;
+                ArchiveSettings changed = stores.change(present -> {
+                    // A volume that has archived without knowing its stores may have released files onto one copy.
+                    boolean unexamined = used
+                            && present.stores().isEmpty()
+                            && !present.values().containsKey(Setting.MIN_COPIES);
+                    return with(unexamined ? present.with(MinCopies.EARLIER) : present, store, place, now);
+                });
                 if (former != null && former.id() != store.id()) {
                     log.plain("the " + former.state().word() + " store of that name is now called "
                             + Objects.requireNonNull(changed.store(former.id())).name());
@@ -220,9 +229,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                                 + "; only if the store is gone for good, run 'scoutfs archive store lose "
                                 + other.name() + "' first"));
             }
-            if (other.id() != id
-                    && other.name().equals(name)
-                    && (other.state().isUsable() || !other.state().isEnded())) {
+            if (other.id() != id && other.name().equals(name) && other.state().isUsable()) {
                 throw new FsException(
                         Errno.EEXIST,
                         "the volume has the store " + other.shown() + " already, which is "
@@ -239,15 +246,8 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         KnownStore before = present.store(id);
         long since = before != null && before.state() == KnownStore.State.ACTIVE ? before.sinceSeconds() : nowSeconds;
         return present.withNameFree(name, id)
-                .with(new KnownStore(
-                        id,
-                        name,
-                        place,
-                        KnownStore.State.ACTIVE,
-                        false,
-                        0,
-                        since,
-                        present.traffic(id),
-                        present.key(id).orThatOf(store)));
+                .with(new KnownStore(id, name, place, KnownStore.State.ACTIVE, 0, since)
+                        .withTraffic(present.traffic(id))
+                        .withKey(present.key(id).orThatOf(store)));
     }
 }

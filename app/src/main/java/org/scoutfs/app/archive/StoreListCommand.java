@@ -32,8 +32,7 @@ import picocli.CommandLine.Mixin;
             "  active    files are archived into it",
             "  retiring  it is only read; 'retire' has not ended",
             "  retired   another store has everything that it had",
-            "  lost      it was given up with 'lose'",
-            "  omitted   an agent was started with --store options that left it out",
+            "  lost      it was given up with 'lose', or left out by 'restore --only'",
             "",
             "Example:",
             "  scoutfs archive store list -p /mnt/volume"

@@ -2,7 +2,6 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.pool.ArchiveSettings;
@@ -70,16 +69,8 @@ public final class StoreOptions {
         buckets.forMount(ArchiveTarget.mountPoint(mountPath));
     }
 
-    S3Options buckets() {
-        return buckets;
-    }
-
     ObjectStorage storage(String store, Host host) throws IOException {
         return Storages.open(store, buckets, host);
-    }
-
-    StoreOpener.Places opener(Host host) {
-        return place -> Storages.openStore(place, buckets, host);
     }
 
     /**
@@ -88,25 +79,26 @@ public final class StoreOptions {
      * if it holds a store.
      */
     List<String> places(ArchiveSettings settings) {
-        List<String> places = new ArrayList<>();
-        for (String store : stores) {
-            boolean bare = Storages.isRemote(store)
-                    ? !store.contains("?") && buckets.given().isEmpty()
-                    : KnownStore.NAME.matcher(store).matches() && !Storages.holdsStore(store);
-            KnownStore known = bare ? settings.findStore(store) : null;
-            try {
-                places.add(known == null ? Storages.fullPlace(store, buckets) : known.place());
-            } catch (IOException e) {
-                // The error is reported later, when the store is opened.
-                places.add(store);
-            }
+        return stores.stream().map(store -> place(store, buckets, settings)).toList();
+    }
+
+    static String place(String store, S3Options buckets, ArchiveSettings settings) {
+        boolean bare = Storages.isRemote(store)
+                ? !store.contains("?") && buckets.given().isEmpty()
+                : KnownStore.NAME.matcher(store).matches() && !Storages.holdsStore(store);
+        KnownStore known = bare ? settings.findStore(store) : null;
+        try {
+            return known == null ? Storages.fullPlace(store, buckets) : known.place();
+        } catch (IOException e) {
+            // The error is reported later, when the store is opened.
+            return store;
         }
-        return places;
     }
 
     /** Opens the given stores. The caller can use the result to open further ones. */
     StoreOpener openNamed(Host host, ArchiveSettings settings) throws FsException, IOException {
-        return new StoreOpener(opener(host), host, OPEN_NANOS).openNamed(places(settings), settings);
+        return new StoreOpener(place -> Storages.openStore(place, buckets, host), host, OPEN_NANOS)
+                .openNamed(places(settings), settings);
     }
 
     /**

@@ -72,7 +72,7 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
                 VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
             KnownStore known = stores.find(name);
             stores.requireNotNeededAgain(known);
-            // The store is treated as retiring here, so that it is opened even if it was omitted or lost.
+            // The store is treated as retiring here, so that it is opened even if it was lost.
             ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
             try (StoreSet opened = stores.open(settings)) {
                 if (known.state() == KnownStore.State.RETIRED) {

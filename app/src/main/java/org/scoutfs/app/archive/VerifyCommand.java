@@ -103,15 +103,6 @@ public final class VerifyCommand extends FilesCommand {
     @Option(names = "--json", description = "With --report, print one JSON object per line.")
     private boolean json;
 
-    @Option(
-            order = HelpLayout.RARE,
-            names = "--agent-options",
-            parameterConsumer = AgentStoreOptions.class,
-            description = "Treat the rest of the command line as options of 'scoutfs archive run', and also use the"
-                    + " stores that they name.")
-    @SuppressWarnings("UnusedVariable") // AgentStoreOptions does the work for this option.
-    private boolean agentOptions;
-
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec command;
@@ -146,11 +137,6 @@ public final class VerifyCommand extends FilesCommand {
         if (!holds) {
             throw new ParameterException(command.commandLine(), message);
         }
-    }
-
-    @Override
-    boolean needsAllStores() {
-        return command.commandLine().getParseResult().hasMatchedOption("--agent-options");
     }
 
     @Override

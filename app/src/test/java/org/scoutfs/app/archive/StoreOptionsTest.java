@@ -12,13 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.agent.AgentStores;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.release.ReleasePolicy;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.storage.DirectoryStorage;
+import org.scoutfs.archive.storage.s3.S3Options;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -59,10 +60,7 @@ class StoreOptionsTest {
         new NewStore(2, fsid, false).create(new DirectoryStorage(damaged, 1), settings);
         new NewStore(4, fsid, false).create(new DirectoryStorage(sound, 1), settings);
         Files.delete(damaged.resolve(TapeSettings.NAME));
-        StoreOptions names =
-                CommandLine.populateCommand(new Options(), "-s", damaged.toString(), "-s", sound.toString()).stores;
-
-        AgentOptions options = new AgentOptions("/mnt", ReleasePolicy.NEVER, false, false, false, 1, 1, 1, 1, 0, 0);
+        AgentOptions options = new AgentOptions("/mnt", false, false, false, 1, 1, 1, 1, 1, true);
         // The agent shows the stores that it has opened, and gets no further.
         Agent.Opener opener = new Agent.Opener() {
             @Override
@@ -78,8 +76,12 @@ class StoreOptionsTest {
             }
         };
         try (Host host = Host.system()) {
-            AgentStores stores = new AgentStores(names.places(ArchiveSettings.NONE), names.opener(host));
-            Agent agent = new Agent(stores, options, host, fixture.log, opener, TapeWork.of(TapeAccess.ofHost()));
+            ArchiveSettings.change(
+                    fixture.volume,
+                    host.clock(),
+                    none -> none.withKnown(2, damaged.toString(), 0).withKnown(4, sound.toString(), 0));
+            StoreOpener.Places places = place -> Storages.openStore(place, new S3Options(), host);
+            Agent agent = new Agent(places, options, host, fixture.log, opener, TapeWork.of(TapeAccess.ofHost()));
             assertThatThrownBy(agent::run).hasMessageContaining("has [4]");
         }
         assertThat(fixture.lines.toString()).contains("without the store " + damaged, "tape attach");

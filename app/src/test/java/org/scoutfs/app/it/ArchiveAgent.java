@@ -29,14 +29,20 @@ final class ArchiveAgent implements AutoCloseable {
     /** Makes the store, and lets the volume release onto it alone. */
     ArchiveAgent(Path mountPoint, Path directory) throws IOException, InterruptedException {
         this(mountPoint, directory.resolve("store").toString(), directory.resolve("agent.log"), Map.of());
-        Programs.scoutfs(words("init").toArray(String[]::new));
+        Programs.scoutfs("archive", "store", "add", "-p", mountPoint.toString(), "store", store);
         acceptOneCopy(mountPoint);
     }
 
     /** Lets a volume release onto one copy, as it must if its stores share the temporary file system. */
     static void acceptOneCopy(Object mountPoint) {
-        InProcess.Result result =
-                InProcess.run("archive", "settings", "-p", mountPoint.toString(), "--min-copies", "1");
+        set(mountPoint, "--min-copies", "1");
+    }
+
+    /** Runs {@code archive settings}. */
+    static void set(Object mountPoint, String... options) {
+        List<String> words = new ArrayList<>(List.of("archive", "settings", "-p", mountPoint.toString()));
+        words.addAll(List.of(options));
+        InProcess.Result result = InProcess.run(words.toArray(String[]::new));
         assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
@@ -81,7 +87,7 @@ final class ArchiveAgent implements AutoCloseable {
 
     private List<String> words(String command, String... more) {
         List<String> words = new ArrayList<>(List.of("archive", command, "-p", mountPoint.toString()));
-        if (!store.isEmpty()) {
+        if (!store.isEmpty() && !command.equals("run")) {
             words.addAll(List.of("--store", store));
         }
         words.addAll(List.of(more));
@@ -129,6 +135,16 @@ final class ArchiveAgent implements AutoCloseable {
                 .as("archive %s: %s", command, result.output())
                 .isZero();
         return result.output();
+    }
+
+    /** Archives and releases all files with {@code run --once}, and returns what that has printed. */
+    String archiveAndReleaseAll(long timeoutSeconds) throws IOException, InterruptedException {
+        set(mountPoint, "--release-after", "0");
+        try {
+            return succeed(timeoutSeconds, "run", "--once");
+        } finally {
+            set(mountPoint, "--unset", "release-after");
+        }
     }
 
     /** Starts {@code archive run}. */

@@ -531,9 +531,9 @@ class ArchiveCommandsIT {
         Map<Path, String> refused = new LinkedHashMap<>();
         refused.put(Files.write(dir.resolve("no-directory"), new byte[1]), "File exists (17)");
         refused.put(dir, "File exists (17)");
-        refused.put(Path.of("/proc/nothing/store"), "No such file or directory (2)");
+        refused.put(Path.of("/proc/store"), "No such file or directory (2)");
         refused.forEach((store, errno) -> {
-            InProcess.Result result = InProcess.run("archive", "init", "-p", mnt(), "--store", store.toString());
+            InProcess.Result result = InProcess.run("archive", "store", "add", "-p", mnt(), "new", store.toString());
             assertThat(result.err()).startsWith("cannot make a store: ").endsWith("failed: " + errno + "\n");
             assertThat(result.exitCode()).isEqualTo(1);
         });

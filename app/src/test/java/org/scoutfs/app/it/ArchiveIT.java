@@ -155,7 +155,7 @@ class ArchiveIT {
             program.toFile().setExecutable(true);
             Path sparse = sparse(volume.mountPoint());
             try (ArchiveAgent agent = new ArchiveAgent(volume.mountPoint(), dir)) {
-                agent.succeed(RUN_SECONDS, "run", "--once", "--release-after", "0");
+                agent.archiveAndReleaseAll(RUN_SECONDS);
                 assertThat(agent.succeed(RUN_SECONDS, "release", program.toString(), sparse.toString()))
                         .isEmpty();
                 stageSomeBlocks(program);
@@ -179,7 +179,7 @@ class ArchiveIT {
             Path file = Files.writeString(volume.mountPoint().resolve("file"), "contents");
             Programs.succeed(RUN_SECONDS, List.of("sync", file.toString()));
             try (ArchiveAgent agent = new ArchiveAgent(volume.mountPoint(), dir)) {
-                agent.succeed(RUN_SECONDS, "run", "--once", "--release-after", "0");
+                agent.archiveAndReleaseAll(RUN_SECONDS);
                 try (IoctlFile released = IoctlFile.open(file.toString(), OpenFlags.O_RDONLY)) {
                     assertThat(released.statMore().offlineBlocks()).isEqualTo(1);
                 }
@@ -292,7 +292,7 @@ class ArchiveIT {
     private static void archiveAndRelease(ArchiveAgent agent, ArchiveFilesSet files) throws Exception {
         endTransaction(files.big().getParent());
         Awaitility.await().atMost(RUN_SECONDS, TimeUnit.SECONDS).untilAsserted(() -> {
-            agent.succeed(RUN_SECONDS, "run", "--once", "--release-after", "0");
+            agent.archiveAndReleaseAll(RUN_SECONDS);
             files.checkReleased();
         });
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.ArchiveStore;
 
@@ -143,16 +144,17 @@ class ArchiveTrustIT {
     @Test
     void anAgentStartsWithOneOfTwoStoresAndReleasesOnlyWithBoth() throws Exception {
         Path second = dir.resolve("second");
-        Programs.scoutfs("archive", "init", "-p", mount.toString(), "--store", second.toString());
+        Programs.scoutfs("archive", "store", "add", "-p", mount.toString(), "second", second.toString());
+        ArchiveAgent.set(mount, "--release-after", "0");
         shell("echo one > one");
-        agent.succeed(120, "run", "--once", "--store", second.toString(), "--release-after", "0");
+        agent.succeed(120, "run", "--once");
         Path away = Files.move(second, dir.resolve("away"));
         shell("echo two > two && sync two");
         Programs.Result lacking = agent.run(60, "verify", mount.toString());
         assertThat(lacking.output()).contains("/two has no copy in ", "1 file lacks copies");
         assertThat(lacking.exitCode()).isOne();
 
-        agent.start("--store", second.toString(), "--release-after", "0", "--interval", "1s");
+        agent.start("--interval", "1s");
         assertThat(shell("cat one")).isEqualTo("one\n");
         await(() -> agent.run(60, "verify", mount.resolve("two").toString())
                 .output()
@@ -205,13 +207,12 @@ class ArchiveTrustIT {
     @Test
     void aHugeSparseFileIsASmallObjectAndAStoreOnTheVolumeIsRefused() throws Exception {
         shell("printf x > huge && truncate -s 6T huge && echo later > later");
-        agent.succeed(120, "run", "--once", "--release-after", "0");
+        agent.archiveAndReleaseAll(120);
         assertThat(agent.succeed(120, "verify", "--all")).contains("verified 2 objects", "present version 0");
 
-        Programs.Result refused = new ArchiveAgent(
-                        mount, mount.resolve("a/store").toString(), dir.resolve("log"), Map.of())
-                .run(60, "init");
-        assertThat(refused.output()).contains("is on the volume that it is to keep");
+        InProcess.Result refused =
+                InProcess.run("archive", "store", "add", "-p", mount.toString(), "own", mount + "/a");
+        assertThat(refused.err()).contains("is on the volume that it is to keep");
         assertThat(mount.resolve("a")).doesNotExist();
     }
 

@@ -58,7 +58,9 @@ class BucketDrillIT {
             volume.mount("");
             Path mount = volume.mountPoint();
             try (ArchiveAgent agent = agent(mount)) {
-                agent.succeed(SECONDS, "init");
+                List<String> add = ArchiveAgent.command(environment);
+                add.addAll(List.of("archive", "store", "add", "-p", mount.toString(), "far", STORE));
+                Programs.succeed(SECONDS, add);
                 ArchiveAgent.acceptOneCopy(mount);
                 tree("make", mount);
                 // both take several parts

@@ -51,7 +51,7 @@ class MetricsIT {
             oddMount(run);
             Path store = Files.createDirectory(dir.resolve("store"));
             String mountPoint = volume.mountPoint().toString();
-            Programs.scoutfs("archive", "init", "-p", mountPoint, "--store", store.toString());
+            Programs.scoutfs("archive", "store", "add", "-p", mountPoint, "store", store.toString());
             Programs.shell(
                     30,
                     "cd '%s'; for i in $(seq 100); do echo $i > $i; done; stat * > /dev/null; sync -f ."

@@ -151,9 +151,10 @@ class OddNamesIT {
     void theArchiveAgentWorksWithAnOddStore() throws Exception {
         String[] where = {"-p", "mnt" + ODD, "--store", "store" + ODD};
         String file = "mnt" + ODD + "/file" + ODD;
-        assertThat(succeeds(words("archive init", where))).contains("/store" + SHOWN + " is the archive store");
+        assertThat(succeeds("archive", "store", "add", "-p", "mnt" + ODD, "odd", "store" + ODD))
+                .contains("/store" + SHOWN + " is the archive store");
         succeeds("archive", "settings", "-p", "mnt" + ODD, "--min-copies", "1");
-        succeeds(words("archive run --once", where));
+        succeeds("archive", "run", "--once", "-p", "mnt" + ODD);
         succeeds(words("archive release", where, file));
         assertThat(succeeds("get-attr-x", "--offline_blocks", file)).isEqualTo("2\n");
         succeeds(words("archive stage", where, file));

@@ -36,7 +36,7 @@ class RecallIT {
             for (int i = 0; i < FILES; i++) {
                 files.add(Files.writeString(mount.resolve("f" + i), "contents " + i));
             }
-            Programs.scoutfs("archive", "init", "--packed", "-p", mount.toString(), "--store", dir + "/store");
+            Programs.scoutfs("archive", "store", "add", "-p", mount.toString(), "store", dir + "/store", "--packed");
             ArchiveAgent.acceptOneCopy(mount);
             try (ArchiveAgent agent = ArchiveAgent.ofStore(mount, dir)) {
                 agent.succeed(120, "run", "--once");

@@ -69,8 +69,8 @@ class RestoreIT {
             Path report = Files.createDirectory(mount.resolve("report"));
             Files.writeString(report.resolve("figures"), "figures");
             Files.writeString(report.resolve("text"), "draft");
-            scoutfs("archive", "init", "-p", mount.toString(), "--store", store);
-            scoutfs("archive", "run", "-p", mount.toString(), "--store", store, "--once");
+            scoutfs("archive", "store", "add", "-p", mount.toString(), "store", store);
+            scoutfs("archive", "run", "-p", mount.toString(), "--once");
             Files.delete(report.resolve("figures"));
             Files.writeString(report.resolve("text"), "the work of today");
             List<String> restore =
@@ -103,9 +103,9 @@ class RestoreIT {
             Path mount = volume.mountPoint();
             List<String> target = List.of("-p", mount.toString(), "--store", store);
             Files.writeString(mount.resolve("file"), "precious");
-            succeed("init", target);
+            scoutfs("archive", "store", "add", "-p", mount.toString(), "store", store);
             ArchiveAgent.acceptOneCopy(mount);
-            succeed("run", target, "--once");
+            scoutfs("archive", "run", "-p", mount.toString(), "--once");
             succeed("release", target, mount + "/file");
 
             InProcess.Result refused = tryRestore(store, "second");
@@ -123,7 +123,7 @@ class RestoreIT {
             }
             assertThat(succeed("adopt", target)).contains("copy them before you prune", "--at @");
             Files.writeString(mount.resolve("later"), "later");
-            succeed("run", target, "--once");
+            scoutfs("archive", "run", "-p", mount.toString(), "--once");
             succeed("stage", target, mount + "/file");
             assertThat(mount.resolve("file")).hasContent("precious");
             assertThat(succeed("ls", List.of("--store", store), "/")).contains("  archived      later");
@@ -162,9 +162,8 @@ class RestoreIT {
             volume.mount("");
             Path mount = volume.mountPoint();
             Files.delete(mount.resolve("lost"));
-            List<String> fresh = List.of("-p", mount.toString(), "--store", dir + "/new");
-            succeed("init", fresh);
-            succeed("run", fresh, "--store", old.toString(), "--once");
+            scoutfs("archive", "store", "add", "-p", mount.toString(), "new", dir + "/new");
+            scoutfs("archive", "run", "-p", mount.toString(), "--once");
             Path back = Files.createDirectory(mount.resolve("back"));
             succeed("restore", List.of("--store", dir + "/new", "--path", "/", "--into", back.toString()));
             assertThat(back.resolve("link")).hasContent("precious");
@@ -212,13 +211,14 @@ class RestoreIT {
         return Programs.succeed(SECONDS, command);
     }
 
-    private void loseAndRestore(String store, String... init) throws Exception {
+    private void loseAndRestore(String store, String... layout) throws Exception {
         String latest;
         try (TestVolume volume = TestVolume.create(Files.createDirectories(dir.resolve("first")), PORT)) {
             volume.mount("");
             Path mount = volume.mountPoint();
-            List<String> words = new ArrayList<>(List.of("archive", "init", "-p", mount.toString(), "--store", store));
-            words.addAll(List.of(init));
+            List<String> words =
+                    new ArrayList<>(List.of("archive", "store", "add", "-p", mount.toString(), "store", store));
+            words.addAll(List.of(layout));
             scoutfs(words.toArray(String[]::new));
             ArchiveAgent.acceptOneCopy(mount);
             try (ArchiveAgent agent = agent(mount, store)) {

@@ -142,10 +142,11 @@ class ScrubIT {
         Files.write(changed, contents);
         String mnt = volume.mountPoint().toString();
         String store = dir.resolve("store").toString();
-        assertThat(InProcess.run("archive", "init", "-p", mnt, "--store", store).exitCode())
+        assertThat(InProcess.run("archive", "store", "add", "-p", mnt, "store", store)
+                        .exitCode())
                 .isZero();
         ArchiveAgent.acceptOneCopy(mnt);
-        assertThat(InProcess.run("archive", "run", "-p", mnt, "--store", store, "--once")
+        assertThat(InProcess.run("archive", "run", "-p", mnt, "--once")
                         .exitCode())
                 .isZero();
         assertThat(scrub("--data", store).out())

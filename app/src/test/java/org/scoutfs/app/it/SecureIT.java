@@ -114,8 +114,8 @@ class SecureIT {
             Files.writeString(volume.mountPoint().resolve("file"), "kept");
             assertThat(Programs.observe("status").lines())
                     .anyMatch(line -> line.contains(place) && line.endsWith(", secure"));
-            scoutfs("archive", "init", "-p", place, "--store", store);
-            scoutfs("archive", "run", "-p", place, "--store", store, "--once");
+            scoutfs("archive", "store", "add", "-p", place, "store", store);
+            scoutfs("archive", "run", "-p", place, "--once");
             Path support = dir.resolve("support.zip");
             Programs.scoutfs("support", "-o", support.toString());
 
@@ -168,8 +168,8 @@ class SecureIT {
             }
             volume.mount("");
             String place = volume.mountPoint().toString();
-            scoutfs("archive", "init", "-p", place, "--store", store);
-            scoutfs("archive", "run", "-p", place, "--store", store, "--once");
+            scoutfs("archive", "store", "add", "-p", place, "store", store);
+            scoutfs("archive", "run", "-p", place, "--once");
             volume.unmount();
         }
         String meta = dir.resolve("meta.img").toString();

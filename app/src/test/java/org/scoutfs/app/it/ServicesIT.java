@@ -79,16 +79,17 @@ class ServicesIT {
 
     @Test
     void anAgentHasTheConfigurationOfItsMountWhateverThePathHas() throws Exception {
-        configure("archive", "SCOUTFS_ARCHIVE_OPTIONS=\"--store /of/all\"");
-        configure("archive-mnt-plain", "SCOUTFS_ARCHIVE_OPTIONS=\"--store /of/plain\"");
-        configure("archive-mnt-my\\x2dvolume", "SCOUTFS_ARCHIVE_OPTIONS=\"--store /of/my-volume\"");
-        configure("archive-mnt-two\\x20words", "SCOUTFS_ARCHIVE_OPTIONS=\"--store /of/words\"");
+        configure("archive", "SCOUTFS_ARCHIVE_OPTIONS=\"--ca-bundle /of/all\"");
+        configure("archive-mnt-plain", "SCOUTFS_ARCHIVE_OPTIONS=\"--ca-bundle /of/plain\"");
+        configure("archive-mnt-my\\x2dvolume", "SCOUTFS_ARCHIVE_OPTIONS=\"--ca-bundle /of/my-volume\"");
+        configure("archive-mnt-two\\x20words", "SCOUTFS_ARCHIVE_OPTIONS=\"--ca-bundle /of/words\"");
 
-        assertThat(started("archive", "/mnt/plain")).isEqualTo("archive|run|-p|/mnt/plain|--store|/of/plain|");
+        assertThat(started("archive", "/mnt/plain")).isEqualTo("archive|run|-p|/mnt/plain|--ca-bundle|/of/plain|");
         assertThat(started("archive", "/mnt/my-volume"))
-                .isEqualTo("archive|run|-p|/mnt/my-volume|--store|/of/my-volume|");
-        assertThat(started("archive", "/mnt/two words")).isEqualTo("archive|run|-p|/mnt/two words|--store|/of/words|");
-        assertThat(started("archive", "/mnt/an-other")).isEqualTo("archive|run|-p|/mnt/an-other|--store|/of/all|");
+                .isEqualTo("archive|run|-p|/mnt/my-volume|--ca-bundle|/of/my-volume|");
+        assertThat(started("archive", "/mnt/two words"))
+                .isEqualTo("archive|run|-p|/mnt/two words|--ca-bundle|/of/words|");
+        assertThat(started("archive", "/mnt/an-other")).isEqualTo("archive|run|-p|/mnt/an-other|--ca-bundle|/of/all|");
     }
 
     @Test
@@ -100,20 +101,19 @@ class ServicesIT {
     }
 
     @Test
-    void aVerificationHasTheStoresOfTheAgentOfItsMount() throws Exception {
-        configure("archive-run-a", "SCOUTFS_ARCHIVE_OPTIONS=\"-s /a -s /b\"");
-        configure("archive-run-b", "SCOUTFS_ARCHIVE_OPTIONS=\"-s /c\"\nSCOUTFS_VERIFY_OPTIONS=\"--budget 1T\"");
+    void aVerificationHasItsOwnOptions() throws Exception {
+        configure("archive-run-a", "SCOUTFS_ARCHIVE_OPTIONS=\"--copies 2\"");
+        configure("archive-run-b", "SCOUTFS_ARCHIVE_OPTIONS=\"--copies 1\"\nSCOUTFS_VERIFY_OPTIONS=\"--budget 1T\"");
 
         assertThat(started("verify", "/run/a"))
-                .isEqualTo(
-                        "archive|verify|-p|/run/a|--budget|100G|--every|30d|--max-age|1y|--agent-options|-s|/a|-s|/b|");
+                .isEqualTo("archive|verify|-p|/run/a|--budget|100G|--every|30d|--max-age|1y|");
         assertThat(started("verify", "/run/b"))
-                .isEqualTo("archive|verify|-p|/run/b|--budget|1T|--agent-options|-s|/c|");
+                .isEqualTo("archive|verify|-p|/run/b|--budget|1T|");
     }
 
     @Test
     void pruneHasItsOwnOptions() throws Exception {
-        configure("archive-run-p", "SCOUTFS_ARCHIVE_OPTIONS=\"-s /c\"\nSCOUTFS_PRUNE_OPTIONS=\"--min-age 2d\"");
+        configure("archive-run-p", "SCOUTFS_ARCHIVE_OPTIONS=\"--copies 1\"\nSCOUTFS_PRUNE_OPTIONS=\"--min-age 2d\"");
 
         assertThat(started("prune", "/run/p")).isEqualTo("archive|prune|-p|/run/p|--min-age|2d|");
     }
@@ -123,7 +123,7 @@ class ServicesIT {
         Files.deleteIfExists(dir.resolve("etc/scoutfs/archive.conf"));
 
         assertThat(started("archive", "/mnt/bare")).isEqualTo("archive|run|-p|/mnt/bare|");
-        assertThat(started("verify", "/run/bare")).endsWith("|--max-age|1y|--agent-options|");
+        assertThat(started("verify", "/run/bare")).endsWith("|--max-age|1y|");
         assertThat(started("prune", "/run/bare")).isEqualTo("archive|prune|-p|/run/bare|");
     }
 

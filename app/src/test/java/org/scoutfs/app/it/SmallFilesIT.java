@@ -34,10 +34,10 @@ class SmallFilesIT {
             for (int i = 0; i < FILES; i++) {
                 Files.writeString(volume.mountPoint().resolve("f" + i), "contents of " + i);
             }
-            succeeds(volume, "init", "--packed");
+            succeeds(volume, "store add", "store", dir.resolve("store").toString(), "--packed");
             ArchiveAgent.acceptOneCopy(volume.mountPoint());
             long before = opens(volume);
-            String said = succeeds(volume, "run", "--once", "--catalog-interval", "0");
+            String said = succeeds(volume, "run", "--once");
             assertThat(said).contains("archived " + FILES + " files");
             assertThat(opens(volume) - before)
                     .as("%s%s", said, Files.readString(volume.log()))
@@ -67,10 +67,7 @@ class SmallFilesIT {
                 .replace("%f", volume.mountPoint().toString())
                 .replace(
                         "$SCOUTFS_VERIFY_OPTIONS",
-                        value(unit, "Environment=\"SCOUTFS_VERIFY_OPTIONS=").replace("\"", ""))
-                .replace(
-                        "$SCOUTFS_ARCHIVE_OPTIONS",
-                        "--release-after 30d -s " + dir.resolve("store") + " --path-style --high-water=85");
+                        value(unit, "Environment=\"SCOUTFS_VERIFY_OPTIONS=").replace("\"", ""));
         InProcess.Result timer = InProcess.run(line.split(" ", -1));
         assertThat(timer.out()).as(timer.err()).contains("verified 400 objects", "the round is complete");
         assertThat(succeeds(volume, "verify", "--report")).contains("scheduled: 1", "complete_round_copies: 500");
@@ -109,15 +106,11 @@ class SmallFilesIT {
     }
 
     private InProcess.Result run(TestVolume volume, String command, String... options) {
-        String[] words = Stream.concat(
-                        Stream.of(
-                                "archive",
-                                command,
-                                "-p",
-                                volume.mountPoint().toString(),
-                                "--store",
-                                dir.resolve("store").toString()),
-                        Stream.of(options))
+        String[] words = Stream.of(
+                        ("archive " + command + " -p").split(" ", -1),
+                        new String[] {volume.mountPoint().toString()},
+                        options)
+                .flatMap(Stream::of)
                 .toArray(String[]::new);
         return InProcess.run(words);
     }

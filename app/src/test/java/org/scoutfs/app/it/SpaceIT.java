@@ -80,9 +80,9 @@ class SpaceIT {
         return Programs.shell(SECONDS, "cd '" + mnt() + "'\n" + script);
     }
 
-    private static void startAgent(String... options) throws Exception {
+    private static void startAgent() throws Exception {
         long before = agent.log().split("this agent archives", -1).length;
-        agent.start(options);
+        agent.start();
         Awaitility.await()
                 .atMost(SECONDS, TimeUnit.SECONDS)
                 .until(() -> agent.log().split("this agent archives", -1).length > before);
@@ -153,7 +153,8 @@ class SpaceIT {
                 }
             });
             shell("mv logs/log in/log; ls logs");
-            startAgent("--space-wait", "2s");
+            ArchiveAgent.set(mnt(), "--space-wait", "2s");
+            startAgent();
 
             assertThat(append.waitFor(SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(shell("tail -n 2 in/log")).isEqualTo("5000\nmore\n");

@@ -211,7 +211,7 @@ class StoreLifeIT {
         theSummaryShowsWhatTheCatalogIsDoing();
         assertThat(status()).contains(place("old"), place("second"));
         aCopyOfAStoreIsNotWellEvenWithoutAnAgent();
-        assertThat(succeed("verify", "--budget", "1G", "--agent-options")).contains(place("old"), place("second"));
+        assertThat(succeed("verify", "--budget", "1G")).contains(place("old"), place("second"));
         assertThat(succeed("ls", "--at", earlier, "/")).contains("deleted");
         assertThat(succeed("ls", "/")).contains("present").doesNotContain("deleted");
 
@@ -324,23 +324,33 @@ class StoreLifeIT {
 
     @Test
     @Order(7)
-    void anAgentThatIsStartedWithFewerStoresOmitsTheOthers() throws Exception {
-        succeed("init", "--store", place("learned"));
-        succeed("run", "--once", "--store", place("new"), "--store", place("learned"));
-        limit("only-learned", place("learned"));
-        write("only-learned");
-        succeed("run", "--once");
-        succeed("release", "--store", place("learned"), file("only-learned"));
+    void anAgentWithStoresOrSettingsInItsOptionsNamesTheCommandsAndEnds() throws Exception {
+        String before = succeed("store list");
+        InProcess.Result refused = run(
+                "run",
+                "--once",
+                "--store=" + place("new"),
+                "-s",
+                "doomed",
+                "-s",
+                place("it's cold"),
+                "-s",
+                "/other/it's cold",
+                "--high-water",
+                "85",
+                "--release-after=30d");
 
-        try (ArchiveAgent fewer = new ArchiveAgent(root, place("new"), dir.resolve("agent.log"), Map.of())) {
-            startAgent(fewer);
-            awaitStranded("only-learned");
-            assertThat(succeed("store list"))
-                    .containsPattern("omitted .*/learned\n")
-                    .containsPattern("second +active");
-            fewer.stop();
-        }
-        Files.delete(root.resolve("only-learned"));
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err().replace(" -p " + root, "").replace(dir.toString(), "DIR"))
+                .startsWith("""
+                    # only to take back the lost store: scoutfs archive store add doomed DIR/doomed
+                    scoutfs archive store add it-s-cold 'DIR/it'"'"'s cold'
+                    scoutfs archive store add it-s-cold-2 '/other/it'"'"'s cold'
+                    scoutfs archive settings --high-water 85 --release-after 30d --unset low-water
+                    """)
+                .contains("remove these options");
+        assertThat(succeed("store list")).isEqualTo(before);
+        assertThat(run("run", "--store", place("new"), "--onec").err()).contains("Unknown option: '--onec'");
     }
 
     @Test

@@ -61,16 +61,16 @@ class TapeDrillIT {
             makeStore(mount, second, barcodes.subList(3, 6));
             makeTree(Files.createDirectory(mount.resolve("tree")));
             listing = Programs.shell(SECONDS, LISTING.formatted(mount));
-            drives.succeed(SECONDS, "run", "--once", "--store", second);
+            drives.succeed(SECONDS, "run", "--once");
             scoutfs("tape", "verify", "--store", first, "--all");
-            drives.succeed(SECONDS, "run", "--once", "--store", second, "--release-after", "0s", "--keep", "0s");
+            drives.archiveAndReleaseAll(SECONDS);
 
             Programs.Result alone = drives.run(SECONDS, "stage", "--store", second, mount + "/tree/d/small");
             assertThat(alone.output()).contains("come when an agent of this volume runs");
             assertThat(alone.exitCode()).isOne();
 
-            drives.start("--store", second, "--catalog-interval", "0");
-            readOnAnotherHost(cluster.mountPoint(1), first, second);
+            drives.start("--catalog-interval", "1h");
+            readOnAnotherHost(cluster.mountPoint(1));
             String copy = Files.createDirectory(dir.resolve("copy")).toString();
             scoutfs("archive", "restore", "--store", first, "--path", "/tree/large", "--into", copy);
             assertThat(Path.of(copy, "large")).hasBinaryContent(large());
@@ -83,7 +83,8 @@ class TapeDrillIT {
     }
 
     private void makeStore(Path mount, String store, List<String> barcodes) throws Exception {
-        scoutfs("archive", "init", "-p", mount.toString(), "--store", store, "--tape");
+        String name = Path.of(store).getFileName().toString();
+        scoutfs("archive", "store", "add", "-p", mount.toString(), name, store, "--tape");
         ArchiveAgent.acceptOneCopy(mount);
         // so that a small file has pieces
         ObjectStorage storage = new DirectoryStorage(Path.of(store), 1);
@@ -111,11 +112,11 @@ class TapeDrillIT {
             """.formatted(tree));
     }
 
-    private void readOnAnotherHost(Path mount, String first, String second) throws Exception {
+    private void readOnAnotherHost(Path mount) throws Exception {
         List<String> words = new ArrayList<>(List.of("unshare", "--uts", "sh", "-c"));
         words.addAll(List.of("echo elsewhere > /proc/sys/kernel/hostname && exec \"$@\"", "sh"));
         words.addAll(ArchiveAgent.command(Map.of()));
-        words.addAll(List.of("archive", "run", "-p", mount.toString(), "--store", first, "--store", second));
+        words.addAll(List.of("archive", "run", "-p", mount.toString()));
         Process agent = Programs.start(words);
         CompletableFuture<String> output = Programs.output(agent);
         try {
@@ -143,7 +144,7 @@ class TapeDrillIT {
             restoreLargeFile(second, first);
 
             volume.mount("");
-            drives.start("--store", second, "--catalog-interval", "0");
+            drives.start("--catalog-interval", "1h");
             assertThat(Programs.shell(SECONDS, LISTING.formatted(volume.mountPoint())))
                     .as(drives.log())
                     .isEqualTo(listing);
@@ -153,7 +154,7 @@ class TapeDrillIT {
 
             Files.writeString(volume.mountPoint().resolve("later"), "later");
             Programs.succeed(SECONDS, List.of("sync", "-f", volume.mountPoint().toString()));
-            assertThat(drives.succeed(SECONDS, "run", "--once", "--store", second))
+            assertThat(drives.succeed(SECONDS, "run", "--once"))
                     .contains("archived 2 files");
             volume.unmount();
             volume.check();

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.DirectoryStorage;
@@ -116,28 +115,18 @@ class TapeFeedIT {
             throws Exception {
         StringWriter lines = new StringWriter();
         AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
-        AgentOptions options = new AgentOptions(
-                volume.mountPoint().toString(),
-                new ReleasePolicy(-1, 101, 101, 0),
-                false,
-                true,
-                false,
-                4,
-                8,
-                5000,
-                100,
-                0,
-                0);
+        AgentOptions options =
+                new AgentOptions(volume.mountPoint().toString(), false, true, false, 4, 8, 5000, 100, 60_000, true);
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         long start = system.getProcessCpuTime();
         long startNanos = System.nanoTime();
         try (ArchiveStore store = ArchiveStore.open(dir.resolve("store"), 2)) {
             assertThat(new Agent(
-                                    TestContexts.named(List.of(store)),
+                                    TestContexts.places(List.of(store)),
                                     options,
                                     host,
                                     log,
-                                    MountedVolume::new,
+                                    TestContexts.withSettings(MountedVolume::new, host, List.of(store), same -> same),
                                     TapeWork.of(access(library)))
                             .run())
                     .as("%s", lines)

@@ -114,10 +114,8 @@ class TypedValuesIT {
     @ParameterizedTest
     @ValueSource(strings = {"nas:/export", "s3:/bucket", "root@nas:cold", "\\\\nas\\cold"})
     void aServerBecomesNoLocalDirectory(String place) {
-        for (InProcess.Result result : List.of(
-                run("store add typo", place),
-                run("store add typo", dir + "/typo", "--contents", place),
-                run("init", "--store", place))) {
+        for (InProcess.Result result :
+                List.of(run("store add typo", place), run("store add typo", dir + "/typo", "--contents", place))) {
             assertThat(result.exitCode()).isOne();
             assertThat(result.err()).contains("neither a directory nor a bucket");
         }

@@ -82,7 +82,7 @@ class WaitingProgramsIT {
     }
 
     private ArchiveAgent releaseAll(Path mount) throws Exception {
-        Programs.scoutfs("archive", "init", "--packed", "-p", mount.toString(), "--store", dir + "/store");
+        Programs.scoutfs("archive", "store", "add", "-p", mount.toString(), "store", dir + "/store", "--packed");
         ArchiveAgent.acceptOneCopy(mount);
         ArchiveAgent agent = ArchiveAgent.ofStore(mount, dir);
         agent.succeed(300, "run", "--once");

@@ -9,6 +9,7 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.release.CopiesUpgrade;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.space.Pressure;
@@ -70,6 +71,11 @@ public final class Agent {
         RENEWED
     }
 
+    /**
+     * Creates an agent.
+     *
+     * @param host supplies all threads, time and randomness, so that a run on a simulated host is exactly repeatable
+     */
     public Agent(
             StoreOpener.Places places,
             AgentOptions options,
@@ -77,17 +83,7 @@ public final class Agent {
             AgentLog log,
             Opener opener,
             Devices.Factory devices) {
-        this(new AgentStores(List.of(), places), options, host, log, opener, devices);
-    }
-
-    /**
-     * Creates an agent.
-     *
-     * @param host supplies all threads, time and randomness, so that a run on a simulated host is exactly repeatable
-     */
-    public Agent(
-            AgentStores stores, AgentOptions options, Host host, AgentLog log, Opener opener, Devices.Factory devices) {
-        this.stores = stores;
+        this.stores = new AgentStores(places, devices, host);
         this.options = options;
         this.host = host;
         this.log = log;
@@ -108,8 +104,8 @@ public final class Agent {
      * Runs the agent until {@link #stop} is called or, with {@code --once}, until all work is done.
      *
      * @return whether all work was done
-     * @throws FsException if the volume or all its stores cannot be opened at the start, if a named store belongs to
-     *     another volume, or if the work cannot start although the mount is alive
+     * @throws FsException if the volume or all its stores cannot be opened at the start, or if the work cannot start
+     *     although the mount is alive
      * @throws IOException if a thread of the agent has died or, with {@code --once}, if a store is down
      */
     public boolean run() throws FsException, IOException, InterruptedException {
@@ -176,7 +172,7 @@ public final class Agent {
     private End session(Volume volume, MailboxThread asked) throws FsException, IOException, InterruptedException {
         StoreSet set;
         try {
-            set = stores.open(volume, options, devices, host, log);
+            set = stores.open(volume, options);
             if (!begun || !set.all().isEmpty() || set.missing().isEmpty()) {
                 check(volume, set);
             }
@@ -268,7 +264,7 @@ public final class Agent {
     private End session(Volume volume, StoreSet set, SessionThreads threads, MailboxThread asked)
             throws FsException, IOException, InterruptedException {
         Pressure pressure =
-                new Pressure(host.clock(), () -> options.policy(set.settings()).highPercent());
+                new Pressure(host.clock(), () -> ReleasePolicy.of(set.settings()).highPercent());
         ArchiveContext context = new ArchiveContext(volume, set, log, threads::isEnding, pressure);
         try {
             CopiesUpgrade.run(context, options.dryRun());
@@ -303,7 +299,7 @@ public final class Agent {
     }
 
     private void watchSettings(Volume volume, StoreSet set, SessionThreads threads) {
-        set.missing().forEach(store -> stores.awaitMissing(store, devices, host, threads));
+        set.missing().forEach(store -> stores.awaitMissing(store, threads));
         for (ArchiveStore lent : set.all()) {
             if (lent.fsid() != volume.fsid()) {
                 threads.loop("archive-owner", "cannot read the owner of " + lent.location(), () -> {

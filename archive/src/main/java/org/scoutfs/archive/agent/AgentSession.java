@@ -294,8 +294,7 @@ final class AgentSession implements AutoCloseable {
                 context,
                 store -> tasks.stream()
                         .anyMatch(own ->
-                                own.store().id() == store.id() && own.work().isFailing()),
-                () -> options.defaults(stores.settings())));
+                                own.store().id() == store.id() && own.work().isFailing())));
         AnswerService service = new AnswerService(mailbox, answerers, clock, log::problem);
         asked.run(mailbox, threads.counted("archive-ask", () -> {
             try (Workers workers = threads.workers("archive-answer", AnswerService.THREADS)) {

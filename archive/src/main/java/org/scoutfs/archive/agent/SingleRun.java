@@ -130,7 +130,7 @@ final class SingleRun {
     private void copyIntoAll() throws FsException, InterruptedException {
         step(all, store -> {
             boolean indexed = awaitIndex(store);
-            if (devices.has(store.store()) && options.catalogMs() > 0) {
+            if (devices.has(store.store())) {
                 // Write a state of the catalog before copying, because each cartridge that fills up in this run needs
                 // one.
                 store.catalog().addState(() -> {}, threads::isEnding);
@@ -162,8 +162,7 @@ final class SingleRun {
     /** Updates the catalogs. This follows the copies into all stores, so that each catalog has all their records. */
     private void saveStates() throws FsException, IOException, InterruptedException {
         step(all, store -> {
-            boolean current = options.catalogMs() == 0
-                    || store.catalog().addState(() -> left.put(store, store.pass(true)), threads::isEnding);
+            boolean current = store.catalog().addState(() -> left.put(store, store.pass(true)), threads::isEnding);
             store.catalog().merge();
             store.work().finish();
             return current && left.getOrDefault(store, 0L) == 0;
@@ -205,7 +204,7 @@ final class SingleRun {
      */
     boolean saveStatesOnDevices() throws FsException, InterruptedException {
         boolean saved = true;
-        for (StoreTasks store : options.catalogMs() > 0 ? all : List.<StoreTasks>of()) {
+        for (StoreTasks store : all) {
             if (devices.has(store.store())) {
                 volume.sync();
                 saved &= store.catalog().addState(() -> {}, threads::isEnding);

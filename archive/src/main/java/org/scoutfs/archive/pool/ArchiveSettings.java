@@ -75,7 +75,7 @@ public record ArchiveSettings(
     private static final long REPLACEMENT_SECONDS = TimeUnit.DAYS.toSeconds(30);
 
     /**
-     * What a later release has written, and the lines of {@link KeepPast}. It is written back unchanged.
+     * What this class does not know, such as the lines of {@link KeepPast}. It is written back unchanged.
      *
      * @param lines by their names
      * @param words the further words in the lines of stores, by store id
@@ -84,7 +84,7 @@ public record ArchiveSettings(
 
     /** Where the value of {@link Setting#MIN_COPIES} comes from. */
     public enum MinCopies {
-        /** A release without that setting has written the settings, and nothing has examined the volume since. */
+        /** The stored settings lack it, and nothing has examined yet whether files were released onto one copy. */
         EARLIER,
         /** The volume had released files onto one copy, so the upgrade has set the value 1. */
         UNDECIDED,
@@ -263,36 +263,6 @@ public record ArchiveSettings(
         all.compute(setting, (_, _) -> value);
         MinCopies state = setting == Setting.MIN_COPIES ? MinCopies.DECIDED : minCopies;
         return new ArchiveSettings(stores, all, changedSeconds, wantedStores, state, unknown);
-    }
-
-    /**
-     * Returns these settings with a store that was named by its place to an agent or a restore. An unknown store is
-     * added, and an omitted one becomes active again. A retired or lost store keeps its state.
-     */
-    public ArchiveSettings learn(long id, String place, long nowSeconds) {
-        KnownStore known = store(id);
-        if (known == null) {
-            return with(new KnownStore(id, unusedName(place), place, KnownStore.State.ACTIVE, true, 0, nowSeconds));
-        }
-        KnownStore moved = known.learned() ? known.withPlace(place) : known;
-        return with(
-                known.state() == KnownStore.State.OMITTED
-                        ? moved.withState(KnownStore.State.ACTIVE, nowSeconds)
-                        : moved);
-    }
-
-    /**
-     * Returns these settings with all learned stores omitted, except the named ones that an agent was started with.
-     * Stores from {@code archive store add} stay.
-     */
-    public ArchiveSettings omitAllBut(Set<Long> named, long nowSeconds) {
-        ArchiveSettings next = this;
-        for (KnownStore store : stores) {
-            if (store.learned() && store.state() == KnownStore.State.ACTIVE && !named.contains(store.id())) {
-                next = next.with(store.withState(KnownStore.State.OMITTED, nowSeconds));
-            }
-        }
-        return next;
     }
 
     /** Renames any other store that has the name which a store is to get, as from {@code cold} to {@code cold-lost}. */

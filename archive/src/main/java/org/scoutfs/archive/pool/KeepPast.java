@@ -12,15 +12,15 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 
 /**
- * Decides which keep-past holds. A volume that went back to snapshots may have a shorter one than its stores, and an
- * earlier release took {@code 90} for seconds. So the settings note when a value was last confirmed, and which. A
+ * Decides which keep-past holds. A volume that went back to snapshots may have a shorter one than its stores, and a
+ * stored {@code 90} may have been meant as days. So the settings note when a value was last confirmed, and which. A
  * store's longer value holds unless that was after the store got it.
  */
 public final class KeepPast {
     /** A shorter time than this was probably mistyped, and holds only once it is confirmed. */
     public static final long PLAUSIBLE_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
-    // These lines of the settings are no Setting, because nobody sets them. Earlier releases write them back.
+    // These lines of the settings are no Setting, because nobody sets them.
     private static final String CONFIRMED_AT = "keep-past-confirmed-at";
     private static final String CONFIRMED = "keep-past-confirmed";
 

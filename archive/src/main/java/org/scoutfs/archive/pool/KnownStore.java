@@ -17,9 +17,7 @@ import org.scoutfs.libc.ShownText;
 /**
  * The entry for one store in the settings of a volume.
  *
- * @param place the place as it is written after {@code --store}, with its options and without credentials
- * @param learned whether the volume has learned the store from the options of an agent, and not from {@code archive
- *     store add}
+ * @param place the place as {@code archive store add} got it, with its options and without credentials
  * @param heir the id of the store that has the past of this retired store; 0 if there is none
  * @param sinceSeconds the Unix time at which the store got its present {@code state}
  * @param namesake the id of the store that has taken over the name of this one; 0 if there is none
@@ -29,7 +27,6 @@ public record KnownStore(
         String name,
         String place,
         State state,
-        boolean learned,
         long heir,
         long sinceSeconds,
         Traffic traffic,
@@ -48,19 +45,17 @@ public record KnownStore(
         RETIRING,
         /** The store is no longer used, because other stores have all that it had. */
         RETIRED,
-        /** An administrator has declared the store lost. */
-        LOST,
-        /** The volume had learned the store from an agent's options, and an agent was later started without it. */
-        OMITTED;
+        /** An administrator has declared the store lost, or has left it out of a restore. */
+        LOST;
 
         /** Whether the store is opened, and its copies count. */
         public boolean isUsable() {
             return this == ACTIVE || this == RETIRING;
         }
 
-        /** Whether the store will never get a copy again, so that its successor takes its place in rules. */
+        /** Whether the store gets no more copies, so that its successor takes its place in rules. */
         public boolean isEnded() {
-            return this != ACTIVE && this != OMITTED;
+            return this != ACTIVE;
         }
 
         public String word() {
@@ -70,69 +65,37 @@ public record KnownStore(
 
     /** Creates the entry for a store without limits on its traffic, and whose key is not known. */
     public KnownStore(long id, String name, String place, State state, long heir, long sinceSeconds) {
-        this(id, name, place, state, false, heir, sinceSeconds, Traffic.UNLIMITED, KnownKey.NONE, 0);
-    }
-
-    /** Creates the entry for a store without limits on its traffic. */
-    public KnownStore(long id, String name, String place, State state, boolean learned, long heir, long sinceSeconds) {
-        this(id, name, place, state, learned, heir, sinceSeconds, Traffic.UNLIMITED);
-    }
-
-    /** Creates the entry for a store without encryption. */
-    public KnownStore(
-            long id,
-            String name,
-            String place,
-            State state,
-            boolean learned,
-            long heir,
-            long sinceSeconds,
-            Traffic traffic) {
-        this(id, name, place, state, learned, heir, sinceSeconds, traffic, KnownKey.NONE);
-    }
-
-    /** Creates the entry for a store that has its own name. */
-    public KnownStore(
-            long id,
-            String name,
-            String place,
-            State state,
-            boolean learned,
-            long heir,
-            long sinceSeconds,
-            Traffic traffic,
-            KnownKey key) {
-        this(id, name, place, state, learned, heir, sinceSeconds, traffic, key, 0);
+        this(id, name, place, state, heir, sinceSeconds, Traffic.UNLIMITED, KnownKey.NONE, 0);
     }
 
     public KnownStore withKey(KnownKey other) {
-        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, traffic, other, namesake);
+        return new KnownStore(id, name, place, state, heir, sinceSeconds, traffic, other, namesake);
     }
 
     public KnownStore withTraffic(Traffic other) {
-        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, other, key, namesake);
+        return new KnownStore(id, name, place, state, heir, sinceSeconds, other, key, namesake);
     }
 
     public KnownStore withState(State other, long nowSeconds) {
         return other == state
                 ? this
-                : new KnownStore(id, name, place, other, learned, heir, nowSeconds, traffic, key, namesake);
+                : new KnownStore(id, name, place, other, heir, nowSeconds, traffic, key, namesake);
     }
 
     public KnownStore withName(String other) {
-        return new KnownStore(id, other, place, state, learned, heir, sinceSeconds, traffic, key, namesake);
+        return new KnownStore(id, other, place, state, heir, sinceSeconds, traffic, key, namesake);
     }
 
     public KnownStore withNamesake(long other) {
-        return new KnownStore(id, name, place, state, learned, heir, sinceSeconds, traffic, key, other);
+        return new KnownStore(id, name, place, state, heir, sinceSeconds, traffic, key, other);
     }
 
     public KnownStore withPlace(String other) {
-        return new KnownStore(id, name, other, state, learned, heir, sinceSeconds, traffic, key, namesake);
+        return new KnownStore(id, name, other, state, heir, sinceSeconds, traffic, key, namesake);
     }
 
     public KnownStore withHeir(long other) {
-        return new KnownStore(id, name, place, state, learned, other, sinceSeconds, traffic, key, namesake);
+        return new KnownStore(id, name, place, state, other, sinceSeconds, traffic, key, namesake);
     }
 
     /** Whether a text is the name, id or place of this store. The options of a place are ignored. */
@@ -160,7 +123,7 @@ public record KnownStore(
                         hex.toHexDigits(id),
                         name,
                         state.word(),
-                        learned ? "learned" : "added",
+                        "added",
                         hex.toHexDigits(heir),
                         Long.toString(sinceSeconds),
                         URLEncoder.encode(new String(NameText.encode(place), ISO_8859_1), ISO_8859_1))
@@ -179,7 +142,8 @@ public record KnownStore(
     }
 
     /**
-     * Parses the line of a store in the settings.
+     * Parses the line of a store in the settings. Its fourth word has no meaning. The copies in a store with the state
+     * {@code omitted} do not count, so it is lost until it is taken back.
      *
      * @throws IllegalArgumentException if the line is not in the format of {@link #encode}
      */
@@ -192,8 +156,7 @@ public record KnownStore(
                 HexFormat.fromHexDigitsToLong(words[0]),
                 words[1],
                 NameText.decode(URLDecoder.decode(words[6], ISO_8859_1).getBytes(ISO_8859_1)),
-                State.valueOf(words[2].toUpperCase(Locale.ROOT)),
-                words[3].equals("learned"),
+                words[2].equals("omitted") ? State.LOST : State.valueOf(words[2].toUpperCase(Locale.ROOT)),
                 HexFormat.fromHexDigitsToLong(words[4]),
                 Long.parseLong(words[5]),
                 Traffic.decode(List.of(words).subList(7, words.length)),

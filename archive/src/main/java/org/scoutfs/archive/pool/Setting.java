@@ -3,10 +3,7 @@ package org.scoutfs.archive.pool;
 import java.util.Locale;
 import org.scoutfs.common.value.TimeSpan;
 
-/**
- * A numeric archive setting that the volume keeps. The command-line option of the same name overrides it for one
- * process.
- */
+/** A numeric archive setting that the volume keeps. */
 public enum Setting {
     /** The number of seconds without use after which a file is released. */
     RELEASE_AFTER(-1),
@@ -31,7 +28,7 @@ public enum Setting {
         this.unset = unset;
     }
 
-    /** Returns the default value, which applies if neither the volume nor an option gives one. */
+    /** Returns the default value, which applies if the volume has none. */
     public long defaultValue() {
         return unset;
     }

@@ -78,22 +78,6 @@ public final class StoreOpener {
         return this;
     }
 
-    /** Closes and drops the stores that are retired or lost, and returns them. */
-    public List<KnownStore> dropEnded(ArchiveSettings settings) {
-        List<KnownStore> ended = settings.stores().stream()
-                .filter(store -> store.state().isEnded() && !store.state().isUsable())
-                .filter(store -> placesById.containsKey(store.id())
-                        || missing.stream().anyMatch(other -> other.id() == store.id()))
-                .toList();
-        for (KnownStore store : ended) {
-            opened.stream().filter(other -> other.id() == store.id()).forEach(ArchiveStore::close);
-            opened.removeIf(other -> other.id() == store.id());
-            missing.removeIf(other -> other.id() == store.id());
-            placesById.remove(store.id());
-        }
-        return ended;
-    }
-
     /**
      * Closes and drops the stores that newer settings no longer use, or have in another place.
      *
@@ -202,8 +186,8 @@ public final class StoreOpener {
                         Errno.EINVAL,
                         other.id() == store.id()
                                 ? other.location() + " and " + store.location() + " are the same store"
-                                : "only one of a volume's stores can have store version 1 or 2: create "
-                                        + store.location() + " again with 'scoutfs archive init'");
+                                : "only one of a volume's stores can have store version 1 or 2: make a new store in"
+                                        + " the place of " + store.location() + " with 'scoutfs archive store add'");
             }
         }
     }

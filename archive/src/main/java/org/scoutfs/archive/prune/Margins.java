@@ -17,12 +17,6 @@ final class Margins {
     static final long RECORDED_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
     /**
-     * If a running agent has published no state this long after a copy was written, it is assumed to keep no catalog,
-     * unless its status says that it does.
-     */
-    static final long NEXT_STATE_SECONDS = TimeUnit.DAYS.toSeconds(1);
-
-    /**
      * The minimum time for which the note stays that says an object was deleted from a full store, because an agent may
      * still publish a state that refers to the object.
      */

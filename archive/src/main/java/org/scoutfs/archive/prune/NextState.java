@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.LatestState;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.catalog.CatalogInode;
@@ -27,9 +26,7 @@ final class NextState {
     private final Catalog catalog;
     private final @Nullable LatestState latest;
     private final boolean besideAgent;
-    private final boolean keepsCatalog;
     private final int firstState;
-    private final long now;
 
     /** An agent has started, so the decisions that assumed no agent are no longer valid. */
     static final class AgentStartedException extends RuntimeException {
@@ -37,18 +34,14 @@ final class NextState {
     }
 
     /** @param besideAgent whether an agent held the lock of the store before the states were listed */
-    NextState(ArchiveStore store, Catalog catalog, @Nullable LatestState latest, boolean besideAgent, long now)
+    NextState(ArchiveStore store, Catalog catalog, @Nullable LatestState latest, boolean besideAgent)
             throws IOException {
         this.store = store;
         this.catalog = catalog;
         this.latest = latest;
         this.besideAgent = besideAgent;
-        this.keepsCatalog = besideAgent
-                && store.statuses().list().stream()
-                        .anyMatch(status -> "true".equals(status.values().get(AgentStatuses.KEEPS_CATALOG)));
         StoreHistory history = StoreHistory.read(store.storage());
         this.firstState = history == null ? 0 : history.firstState();
-        this.now = now;
     }
 
     /** Returns the state that the next state will follow; null if the current history has none yet. */
@@ -59,8 +52,8 @@ final class NextState {
 
     /**
      * Returns whether an inode is known not to be a regular file, so that a copy with its number belongs to an earlier
-     * history. Always false in the first history, in which an older version of ScoutFS may have mixed several
-     * histories.
+     * history. Always false in the first history, whose objects may stem from several
+     * volumes or restores.
      */
     boolean isNotRegularFile(long ino) throws FsException, IOException {
         LatestState base = firstState > 0 ? base() : null;
@@ -78,21 +71,17 @@ final class NextState {
             return false;
         }
         LatestState base = base();
-        long written = copy.object().modifiedSeconds();
-        boolean recent = keepsCatalog || now - written < Margins.NEXT_STATE_SECONDS;
         if (base == null) {
-            // The next state will be the first of its history, and may contain old records too. So if the store has any
-            // state, even an old copy stays.
-            return recent || latest != null;
+            // The next state will be the first of its history, and may contain old records too.
+            return true;
         }
         CatalogInode inode = base.inode(copy.ino());
         if (inode == null) {
             // The latest state lacks the file, so it was removed before that state or created after it. The next state
             // can refer to the copy only in the second case.
-            return recent && written >= base.readAfterSeconds() && !base.wasMade(copy.ino());
+            return copy.object().modifiedSeconds() >= base.readAfterSeconds() && !base.wasMade(copy.ino());
         }
-        return recent
-                && !copy.isSupersededBy(ArchiveRecord.of(copy.ino(), inode, store))
+        return !copy.isSupersededBy(ArchiveRecord.of(copy.ino(), inode, store))
                 && !copy.isSupersededBy(ArchiveRecord.interim(copy.ino(), inode, store));
     }
 

@@ -315,7 +315,7 @@ public final class Prune {
                 report.read();
                 needs.readInode(store.id(), state, ino, inode);
             });
-            NextState next = new NextState(store, catalog, latest, besideAgent, now);
+            NextState next = new NextState(store, catalog, latest, besideAgent);
             OtherCatalogs.read(run, others, needs);
             if (!new InheritancePruner(volume, store, host.clock(), options, report, this::checkVolume)
                     .run(survey.resolver().inheritances(), needs, now)) {

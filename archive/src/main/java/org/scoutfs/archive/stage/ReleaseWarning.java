@@ -7,7 +7,6 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -31,17 +30,12 @@ public final class ReleaseWarning {
 
     private static List<String> causes(ArchiveContext context) throws FsException {
         ArchiveSettings settings = ArchiveSettings.read(context.volume());
-        AgentDefaults agent = AgentDefaults.read(context.volume());
         List<String> causes = new ArrayList<>();
         if (settings.value(Setting.RELEASE_AFTER) >= 0) {
             causes.add("the setting release-after");
-        } else if (agent != null && agent.afterSeconds() >= 0) {
-            causes.add("its option --release-after");
         }
         if (settings.value(Setting.HIGH_WATER) <= 100) {
             causes.add("the setting high-water");
-        } else if (agent != null && agent.highPercent() <= 100) {
-            causes.add("its option --high-water");
         }
         RuleBook book = RuleBook.of(context.volume(), context.log());
         for (Rule rule : book.rules().all()) {
@@ -53,10 +47,6 @@ public final class ReleaseWarning {
                 .marked(Marked.first(IndexMark.Kind.RELEASE, 0), 1)
                 .isEmpty()) {
             causes.add("requests of users");
-        }
-        if (causes.isEmpty() && agent == null) {
-            // On format version 1, the agent does not store its options in the volume.
-            causes.add("options that it may have been started with");
         }
         return causes;
     }

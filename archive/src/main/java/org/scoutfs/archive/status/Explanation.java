@@ -9,7 +9,6 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.LastingCopies;
-import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.rules.Stub;
@@ -69,15 +68,6 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
                 plan.step(),
                 plan.whenSeconds(),
                 text);
-    }
-
-    public static Explanation of(
-            FileStatus file, List<ArchiveStore> stores, Obstacles obstacles, AgentDefaults defaults, long now) {
-        ArchiveSettings settings = ArchiveSettings.NONE
-                .with(Setting.SETTLE, defaults.settleSeconds())
-                .with(Setting.RELEASE_AFTER, defaults.afterSeconds())
-                .with(Setting.HIGH_WATER, (long) defaults.highPercent());
-        return of(file, stores, obstacles, settings, now);
     }
 
     private static Plan plan(FileStatus file, List<ArchiveStore> stores, ArchiveSettings settings, long now) {

@@ -26,7 +26,7 @@ class ArchiveSettingsTest {
             assertThat(set(id, State.ACTIVE, id)).isFalse();
         }
         assertThat(set(1, State.LOST, 10)).isTrue();
-        assertThat(set(2, State.OMITTED, 11)).isTrue();
+        assertThat(set(2, State.LOST, 11)).isTrue();
         assertThat(set(2, State.ACTIVE, 12)).isTrue();
         assertThat(set(4, State.ACTIVE, 13)).isFalse();
 

@@ -3,14 +3,11 @@ package org.scoutfs.archive.stage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
-import org.scoutfs.archive.rules.AgentDefaults;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.format.IndexMark;
 
@@ -22,7 +19,6 @@ class ReleaseWarningTest {
         try (RuledVolume v = new RuledVolume(dir)) {
             v.cluster.run(() -> {
                 try (var _ = v.stores.getLast().tryLock()) {
-                    new AgentDefaults(10, -1, 101).write(v.volume, v.indexes());
                     v.setRules("[[rule]];name = 'kept';release_after = 'never'");
                     assertThat(ReleaseWarning.of(v.context())).isEmpty();
 
@@ -34,10 +30,6 @@ class ReleaseWarningTest {
                             () -> ReleaseWarning.of(v.context()).contains("requests"));
                     assertThat(ReleaseWarning.of(v.context())).contains("of the rule 'images' and requests of users;");
 
-                    new AgentDefaults(10, 0, 85).write(v.volume, v.indexes());
-                    assertThat(ReleaseWarning.of(v.context()))
-                            .contains("option --release-after", "option --high-water");
-
                     ArchiveSettings.change(
                             v.volume,
                             v.clock(),
@@ -46,14 +38,6 @@ class ReleaseWarningTest {
                 }
                 assertThat(ReleaseWarning.of(v.context())).isEmpty();
             });
-        }
-    }
-
-    @Test
-    void anAgentWithUnknownOptionsMayRelease(@TempDir Path dir) throws Exception {
-        AgentFixture f = new AgentFixture(dir);
-        try (var _ = f.store().tryLock()) {
-            assertThat(ReleaseWarning.of(f.context(List.of(f.store())))).contains("may have been started with");
         }
     }
 }

@@ -25,7 +25,7 @@ final class RestoredRules {
         Map<String, Long> named = rules == null ? Map.of() : StoredRules.stores(rules);
         return named.entrySet().stream()
                 .filter(store -> !settings.ids(KnownStore.State::isEnded).contains(store.getValue()))
-                .filter(store -> !store.getValue().equals(RulesCommand.id(store.getKey(), stores, settings)))
+                .filter(store -> !store.getValue().equals(RulesCommand.id(store.getKey(), settings)))
                 .map(store -> "the rules name the store '" + ShownText.of(store.getKey()) + "', "
                         + whereNow(store.getValue(), stores))
                 .toList();

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -19,7 +18,6 @@ import org.scoutfs.archive.rules.Rules;
 import org.scoutfs.archive.rules.RulesCheck;
 import org.scoutfs.archive.rules.RulesPreview;
 import org.scoutfs.archive.rules.StoredRules;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -27,6 +25,7 @@ import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.command.ShownWriter;
+import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.common.progress.ProgressOption;
 import org.scoutfs.common.value.LimitedInput;
 import org.scoutfs.common.value.PastedText;
@@ -64,7 +63,7 @@ import picocli.CommandLine.ParameterException;
             "  min_size, max_size         such as \"10M\"",
             "  owner, project             one, or a list",
             "  stores = [\"cold\"]          only these stores get a copy",
-            "  settle = \"1h\"              as the agent's --settle, also for small files",
+            "  settle = \"1h\"              as the setting settle, also for small files",
             "  release_after = \"7d\"       or \"never\": then only for space or on request",
             "  archive = false            no copy, and no release",
             "  release = false            never released",
@@ -83,7 +82,7 @@ import picocli.CommandLine.ParameterException;
         })
 final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin
-    private ArchiveTarget target = new ArchiveTarget();
+    private VolumePath mount = new VolumePath();
 
     @Option(
             names = "--set",
@@ -106,18 +105,13 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
             throw new ParameterException(commandLine(), "--dry-run needs --set");
         }
         try (Host host = Host.system();
-                Volume volume = MountedVolume.supported(target.mountPath())) {
+                Volume volume = MountedVolume.supported(mount.get())) {
             requireRules(volume);
             if (file == null) {
                 show(volume);
                 return 0;
             }
-            if (target.stores().isEmpty()) {
-                return set(volume, file, List.of(), host);
-            }
-            try (ArchiveTarget.Opened opened = target.open(host, false)) {
-                return set(volume, file, opened.stores().all(), host);
-            }
+            return set(volume, file, host);
         }
     }
 
@@ -146,7 +140,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         String text = stores.text();
         stores.gaps().forEach(gap -> err().println("rules: " + gap.text()));
         if (text.isBlank()) {
-            err().println("rules: the volume has none; the options of the agent apply to all files");
+            err().println("rules: the volume has none; the settings of the volume apply to all files");
         }
         remarkOnOutdatedPatterns(rules);
         ShownWriter.exact(out()).print(text);
@@ -161,14 +155,14 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     }
 
     /** Checks the rules in a file and sets them, or previews them in a dry run. Returns the exit code. */
-    private int set(Volume volume, String name, List<ArchiveStore> stores, Host host) throws FsException, IOException {
+    private int set(Volume volume, String name, Host host) throws FsException, IOException {
         remarkOnOutdatedPatterns(StoredRules.read(volume));
         ArchiveSettings settings = ArchiveSettings.read(volume);
         try {
             String text = read(name);
             String value = StoredRules.encode(
                     text,
-                    new StoredRules.Names(RulesCommand::uid, store -> id(store, stores, settings)),
+                    new StoredRules.Names(RulesCommand::uid, store -> id(store, settings)),
                     host.random().nextLong());
             Rules rules = StoredRules.decode(value);
             newCheck().check(rules).forEach(warning -> err().println("rules: " + name + ", " + warning));
@@ -176,7 +170,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                 StoredRules.write(volume, value);
             }
             out().println(Counted.of(rules.all().size(), "rule") + (dryRun ? " would be set" : " set"));
-            return dryRun ? preview(volume, rules, stores, settings) : 0;
+            return dryRun ? preview(volume, rules, settings) : 0;
         } catch (BadRulesException e) {
             throw new FsException(
                     Errno.EINVAL,
@@ -186,16 +180,16 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
     }
 
     private RulesCheck newCheck() throws IOException {
-        Path given = NameText.path(target.mountPath()).toAbsolutePath();
+        Path given = NameText.path(mount.get()).toAbsolutePath();
         Path real = given.toRealPath();
         MountTable table = MountTable.read();
-        MountTable.Entry mount = table.around(real);
-        if (mount == null) {
+        MountTable.Entry around = table.around(real);
+        if (around == null) {
             return new RulesCheck(null, List.of());
         }
         // A bind mount may show only a part of the volume.
         List<MountTable.Entry> mounts = table.entries().stream()
-                .filter(other -> other.device().equals(mount.device()) && other.equals(table.at(other.directory())))
+                .filter(other -> other.device().equals(around.device()) && other.equals(table.at(other.directory())))
                 .toList();
         Path root = mounts.stream()
                 .filter(other -> other.root().equals("/"))
@@ -204,18 +198,16 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
                 .orElse(null);
         List<Path> mountPoints =
                 new ArrayList<>(mounts.stream().map(MountTable.Entry::directory).toList());
-        if (real.equals(mount.directory())) {
+        if (real.equals(around.directory())) {
             mountPoints.add(given.normalize());
         }
         return new RulesCheck(root, mountPoints);
     }
 
-    private int preview(Volume volume, Rules rules, List<ArchiveStore> stores, ArchiveSettings settings)
-            throws FsException, IOException {
+    private int preview(Volume volume, Rules rules, ArchiveSettings settings) throws FsException, IOException {
         out().flush();
-        RuleBook book = RuleBook.of(volume, settings, target.log());
+        RuleBook book = RuleBook.of(volume, settings, ArchiveTarget.log(commandLine().getCommandSpec()));
         Set<Long> ids = settings.ids(KnownStore.State.ACTIVE::equals);
-        stores.forEach(store -> ids.add(store.id()));
         RulesPreview preview = new RulesPreview(volume, book.indexes(), book.rules(), rules, ids);
         return new RulesDryRun(preview, rules, out(), err()).run(progress);
     }
@@ -240,18 +232,8 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         }
     }
 
-    /**
-     * Returns the id of the store with a name, place or id; null if there is none. It searches the given stores and the
-     * volume's active ones.
-     */
-    static @Nullable Long id(String name, List<ArchiveStore> stores, ArchiveSettings settings) {
-        for (ArchiveStore store : stores) {
-            String place = store.location().replaceAll("\\?.*|/+$", "");
-            if (name.replaceAll("\\?.*|/+$", "").equals(place)
-                    || name.equalsIgnoreCase(HexFormat.of().toHexDigits(store.id()))) {
-                return store.id();
-            }
-        }
+    /** Returns the id of the active store with a name, place or id; null if there is none. */
+    static @Nullable Long id(String name, ArchiveSettings settings) {
         KnownStore known = settings.findStore(name);
         return known == null || known.state() != KnownStore.State.ACTIVE ? null : known.id();
     }

@@ -249,7 +249,6 @@ final class UndeleteCommand extends RestoringCommand {
                 return !isStopped();
             });
         } catch (FsException | IOException e) {
-            // The lookup fails with an older agent, which cannot list deleted files, so only general advice is printed.
             remark("for files that were removed from '" + path + "' earlier, use --at; 'scoutfs archive log' shows when"
                     + " it has changed");
             return;

@@ -87,7 +87,7 @@ final class ArchiveAgent implements AutoCloseable {
 
     private List<String> words(String command, String... more) {
         List<String> words = new ArrayList<>(List.of("archive", command, "-p", mountPoint.toString()));
-        if (!store.isEmpty() && !command.equals("run")) {
+        if (!store.isEmpty() && !List.of("run", "rules").contains(command)) {
             words.addAll(List.of("--store", store));
         }
         words.addAll(List.of(more));

@@ -179,7 +179,7 @@ final class FileNeeds implements AutoCloseable {
 
     /**
      * Returns why a pack without a readable index has to stay, as a phrase; empty if it may be deleted. These are
-     * damaged packs, and cold packs that an older version of ScoutFS wrote.
+     * damaged packs, and cold packs without an object in {@code tables/}.
      *
      * @param pack a pack that no state needs; packs must come in the order of their names
      */

@@ -11,8 +11,8 @@ import org.scoutfs.error.FsException;
  * Frees space in a store that may be too full for a new state of the catalog.
  *
  * <p>The copy of a removed file is normally deleted only after a state without that file is published. A directory
- * store reserves room for that state, but a bucket with a quota cannot, and an older version of ScoutFS may have filled
- * a directory completely. The latest state would then keep the copies of all removed files forever. So if a store
+ * store reserves room for that state, but a bucket with a quota cannot, and a directory without that reserve may be
+ * completely full. The latest state would then keep the copies of all removed files forever. So if a store
  * accepts no more contents and no past is to be kept, these copies are deleted at once. A {@linkplain GivenUpObjects
  * note} is written before each deletion. Not thread-safe.
  */

@@ -82,7 +82,7 @@ record InheritancePruner(
         }
     }
 
-    /** An earlier release has not noted which states it has inherited. */
+    /** Gives an inherited catalog a note of its expected states, if it lacks one. */
     private void expectPresentStates(Catalog catalog) throws IOException {
         try {
             if (!options.dryRun()) {

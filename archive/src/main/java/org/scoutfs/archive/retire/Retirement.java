@@ -27,7 +27,6 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.roster.Role;
 import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.AgentStatuses;
@@ -233,10 +232,7 @@ public final class Retirement {
         }
     }
 
-    /**
-     * Returns the status of the agent that has the store's lock. The roster names it. Only an agent outside the roster
-     * is taken to be the one with the latest status, which a wrong clock can make that of a dead agent.
-     */
+    /** Returns the status of the agent that archives into the store by the roster; empty if there is none. */
     private Map<String, String> statusOfArchiver() throws FsException, IOException {
         List<String> mounts = Roster.readAll(volume).claiming(Role.archiving(store.id())).stream()
                 .map(agent -> agent.who().mount())
@@ -246,7 +242,7 @@ public final class Retirement {
                 return status.values();
             }
         }
-        return ArchiveProgress.reportOfArchiver(store, context.nowSeconds());
+        return Map.of();
     }
 
     /**

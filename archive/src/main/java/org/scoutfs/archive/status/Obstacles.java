@@ -24,8 +24,7 @@ import org.scoutfs.error.FsException;
  * The known problems that may keep an agent from archiving, staging or releasing one file.
  *
  * @param down the ids of the stores that do not answer
- * @param damaged the ids of the stores that have a damage note for the file's copy; older versions of ScoutFS set no
- *     mark on the file
+ * @param damaged the ids of the stores that have a damage note for the file's copy, which need not have a mark
  * @param roomBytes the space on the data device that a stage request for the file may use
  * @param media the state of the medium that holds the copy, by store id; trusted media are left out
  * @param lacksKeyCopy whether the key of one of the file's stores has no second copy

@@ -200,7 +200,7 @@ public final class ScheduledVerification {
     private void searchMissing() throws FsException, IOException, InterruptedException {
         VerifyRound round = resume(Part.SEARCH);
         if (round.next().seq() != 0) {
-            // An earlier release has searched in the order of changes.
+            // A stored position with a seq belongs to a search in the order of changes, which begins again.
             round = new VerifyRound(clock.wallTime().seconds(), volume.stableSeq());
         }
         InodeSet files = new InodeSet();

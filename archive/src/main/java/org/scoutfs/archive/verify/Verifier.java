@@ -54,7 +54,7 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Verifies one store. It reads back the copies of the volume's files, the catalog, and the copies that only earlier
- * states need, and compares their checksums. Records from older versions of ScoutFS get their missing SHA-256. Copies
+ * states need, and compares their checksums. Records that lack their SHA-256 get it. Copies
  * on tape are only compared with the indexes. Not thread-safe.
  */
 public final class Verifier {
@@ -324,7 +324,7 @@ public final class Verifier {
     }
 
     /**
-     * Reports a copy whose sum differs from that of an older copy of its version. Earlier releases made such copies of
+     * Reports a copy whose sum differs from that of an older copy of its version. Such a copy was made of
      * bytes that had decayed on disk.
      */
     private void compareWithFirstCopy(CurrentCopy copy) {

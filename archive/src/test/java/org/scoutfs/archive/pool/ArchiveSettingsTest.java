@@ -63,7 +63,21 @@ class ArchiveSettingsTest {
     }
 
     @Test
-    void aChangeKeepsWhatALaterReleaseHasWritten() {
+    void anOmittedStoreIsLostAndALearnedOneIsLikeAnyOther() {
+        set(1, State.ACTIVE, 5);
+        set(2, State.ACTIVE, 6);
+        Fields stored = Fields.decode(settings.encode());
+        stored.with("store.0", stored.text("store.0").replace("active added", "active learned"))
+                .with("store.1", stored.text("store.1").replace("active added", "omitted learned"));
+
+        assertThat(ArchiveSettings.ofObject(stored.encode()).stores())
+                .containsExactly(
+                        new KnownStore(1, "s1", "/s1", State.ACTIVE, 0, 5),
+                        new KnownStore(2, "s2", "/s2", State.LOST, 0, 6));
+    }
+
+    @Test
+    void aChangeKeepsUnknownLinesAndWords() {
         set(1, State.ACTIVE, 0);
         Fields later = Fields.decode(settings.encode()).with("lock-for", "7 years");
         settings = ArchiveSettings.ofObject(later.with("store.0", later.text("store.0") + " up=2000000 later=k1")

@@ -10,17 +10,16 @@ import org.scoutfs.net.NoticeQueue;
 /** This mount's session of file locks with its leader, and how far its locks reach. */
 final class LeaderSession {
     /** What helps under a leader that does not know file locks. */
-    static final String MOVE_THE_LEAD = "let a host with this release lead. If programs on different hosts never lock"
-            + " the same files, mount with file_locks=local instead";
+    static final String MOVE_THE_LEAD = "let a host lead that does not run the kernel module. If programs on"
+            + " different hosts never lock the same files, mount with file_locks=local instead";
 
     private final NoticeQueue.Sender sender;
-    private final Scope scope;
     private final Counter sent;
     private final Consumer<Reach> news;
     private long lastSession;
     private long term;
     private boolean capable;
-    private boolean local;
+    private final boolean local;
 
     /** Null before the first leader, and under one that does not know file locks. */
     private @Nullable NoticeQueue queue;
@@ -33,7 +32,6 @@ final class LeaderSession {
      */
     LeaderSession(NoticeQueue.Sender sender, long generation, Scope scope, Counter sent, Consumer<Reach> news) {
         this.sender = sender;
-        this.scope = scope;
         this.lastSession = generation << Integer.SIZE;
         this.local = scope == Scope.LOCAL;
         this.sent = sent;
@@ -48,19 +46,12 @@ final class LeaderSession {
         return begins;
     }
 
-    /** @return whether a new session has to {@link #begin} */
-    boolean makeLocal() {
-        boolean begins = !local && term != 0;
-        local = true;
-        return begins;
-    }
-
     void begin() {
         queue = capable ? new NoticeQueue(++lastSession, term, sender) : null;
         send(new FileLockNotice(FileLockNotice.Kind.HELLO, 0, local ? 1 : 0));
         if (!capable) {
             // That leader is another mount, so this one is never alone.
-            reaches(local ? localAmongOthers() : Reach.OLD_LEADER);
+            reaches(local ? Reach.LOCAL : Reach.OLD_LEADER);
         }
     }
 
@@ -102,7 +93,7 @@ final class LeaderSession {
 
     void census(long others) {
         if (local) {
-            reaches((others & FileLockNotice.OTHER_MOUNTS) != 0 ? localAmongOthers() : Reach.ALL);
+            reaches((others & FileLockNotice.OTHER_MOUNTS) != 0 ? Reach.LOCAL : Reach.ALL);
         } else {
             reaches((others & FileLockNotice.OTHER_LOCAL) != 0 ? Reach.SOME : Reach.ALL);
         }
@@ -111,10 +102,6 @@ final class LeaderSession {
     /** Any thread. */
     Reach reach() {
         return reach;
-    }
-
-    private Reach localAmongOthers() {
-        return scope == Scope.LOCAL ? Reach.LOCAL : Reach.KERNEL;
     }
 
     private void reaches(Reach now) {

@@ -10,8 +10,6 @@ public enum Reach {
     SOME,
     /** This mount has file_locks=local, and there are others. */
     LOCAL,
-    /** The kernel keeps the locks, as an earlier release has told it at the mount, and there are other mounts. */
-    KERNEL,
     /** The leader does not know file locks, so this mount refuses them. */
     OLD_LEADER
 }

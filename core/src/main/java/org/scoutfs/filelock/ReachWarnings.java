@@ -45,12 +45,8 @@ final class ReachWarnings {
         if (trouble == Trouble.FILE_LOCKS_REFUSED) {
             return reach == Reach.OLD_LEADER ? "the kernel module or an earlier release leads" : "";
         }
-        if (reach == Reach.KERNEL) {
-            return "an earlier release has made this mount, and left its locks to the kernel";
-        }
         return reach == Reach.SOME && programsLock()
-                ? "programs lock files here, and another mount has local locks, or is of the kernel module or an"
-                        + " earlier release"
+                ? "programs lock files here, and another mount has local locks, or is of the kernel module"
                 : "";
     }
 
@@ -71,11 +67,6 @@ final class ReachWarnings {
                         Level.WARNING,
                         "file locks do not hold against another mount of the volume: it has local locks, or is of the"
                                 + " kernel module or an earlier release. 'scoutfs status' names it");
-            case KERNEL ->
-                LOG.log(
-                        Level.WARNING,
-                        "file locks hold on this host only: an earlier release has made this mount, and left its locks"
-                                + " to the kernel. Unmount and mount again");
             case OLD_LEADER ->
                 LOG.log(
                         Level.WARNING,

@@ -33,15 +33,8 @@ public interface Credentials {
 
     /**
      * True if somebody else (the kernel with default_permissions) has already made the permission, sticky bit and
-     * ownership checks of this operation, so that they are not made again.
+     * ownership checks of this operation, so that they are not made again. The owner of the caches above then asks on
+     * the caller's behalf, and so knows what is changed, and which set-id bits have to go.
      */
     boolean alreadyChecked();
-
-    /**
-     * True if the owner of the caches above asks on the caller's behalf, and so knows what is changed, and which set-id
-     * bits have to go.
-     */
-    default boolean comesThroughCaches() {
-        return alreadyChecked();
-    }
 }

@@ -23,20 +23,8 @@ import org.scoutfs.libc.NameText;
  */
 @SuppressWarnings("EnumOrdinal") // the order is the format
 public final class Ledger {
-    /** A release takes over from this version and from all before it. */
+    /** The one layout that there is. The numbers from 1 up to this one all stand for it. */
     public static final long VERSION = 4;
-
-    /** Of an exclusive mount that answers OPEN. */
-    public static final long VERSION_OPEN = 2;
-
-    /** Of a mount whose daemon keeps the file locks. */
-    public static final long VERSION_FILE_LOCKS = 3;
-
-    /** Of a mount on which a queue of io_uring has grown. */
-    public static final long VERSION_RING_BANKS = 4;
-
-    /** Of a new ledger, so that earlier releases can take over. */
-    private static final long FIRST_VERSION = 1;
 
     /** The largest page of any machine. */
     public static final int ALIGNMENT = 64 << 10;
@@ -143,7 +131,7 @@ public final class Ledger {
     /** For the first daemon of a mount, in memory that is all zeros. */
     public static Ledger create(LedgerMemory memory) {
         Ledger ledger = new Ledger(memory);
-        ledger.set(Word.VERSION, FIRST_VERSION);
+        ledger.set(Word.VERSION, VERSION);
         ledger.set(Word.MAGIC, MAGIC);
         return ledger;
     }
@@ -151,7 +139,7 @@ public final class Ledger {
     /**
      * One that another process has made. Changes nothing.
      *
-     * @throws FsException EINVAL if it is none, EOPNOTSUPP if a later release has made it
+     * @throws FsException EINVAL if it is none, EOPNOTSUPP if it has another layout
      */
     public static Ledger of(LedgerMemory memory) throws FsException {
         Ledger ledger = new Ledger(memory);
@@ -162,7 +150,7 @@ public final class Ledger {
         if (version < 1 || version > VERSION) {
             throw new FsException(
                     Errno.EOPNOTSUPP,
-                    "the running daemon hands over in format " + version + ", and this release knows formats up to "
+                    "the running daemon hands over in format " + version + ", and this program needs format "
                             + VERSION + ": unmount and mount again");
         }
         return ledger;
@@ -170,6 +158,7 @@ public final class Ledger {
 
     /** The calling daemon has the mount from now on; no earlier one runs any more. */
     public void succeed() {
+        set(Word.VERSION, VERSION);
         set(Word.GENERATION, get(Word.GENERATION) + 1);
     }
 

@@ -22,10 +22,10 @@ import org.scoutfs.host.Networks;
  *
  * <p>Names and ranges are the reference's; besides them this implementation knows {@code meta_cache},
  * {@code item_cache} and {@code data_cache} (bytes of memory) {@code cache} (what the kernel may cache: none,
- * attributes, leased or full) {@code transport} (how FUSE requests come: auto, device or io_uring), {@code networks}
+ * attributes or leased) {@code transport} (how FUSE requests come: auto, device or io_uring), {@code networks}
  * (whose hosts may take part), {@code file_locks} (cluster or local), {@code exclusive} (no other mount of the volume)
  * {@code only_root} (no other user of the mount), {@code norestart} and {@code restart_with_silent_data_loss} (what
- * follows the death of a FUSE daemon). {@code close_errors} is accepted and does nothing.
+ * follows the death of a FUSE daemon).
  */
 public final class MountOptions {
     private static final Map<String, MountOption> BY_NAME = byName();
@@ -41,9 +41,8 @@ public final class MountOptions {
     private boolean onlyRoot;
     private boolean restarts = true;
     private boolean restartsAfterLoss;
-    private boolean closeErrors;
     private Scope fileLocks = Scope.CLUSTER;
-    private String kernelCache = "full";
+    private String kernelCache = "leased";
     private String transport = "auto";
     private volatile Networks networks = Networks.ALL;
 
@@ -114,13 +113,12 @@ public final class MountOptions {
             case "only_root" -> onlyRoot = isPlain(word, name);
             case "norestart" -> restarts = !isPlain(word, name);
             case "restart_with_silent_data_loss" -> restartsAfterLoss = isPlain(word, name);
-            case "close_errors" -> closeErrors = isPlain(word, name);
             case "cache" -> {
                 String choice = value.toLowerCase(Locale.ROOT);
-                if (!Set.of("none", "attributes", "leased", "full").contains(choice)) {
+                if (!Set.of("none", "attributes", "leased").contains(choice)) {
                     throw new FsException(
                             Errno.EINVAL,
-                            "mount option cache=" + value + " is not one of none, attributes, leased, full");
+                            "mount option cache=" + value + " is not one of none, attributes, leased");
                 }
                 kernelCache = choice;
             }
@@ -202,14 +200,14 @@ public final class MountOptions {
         return exclusive;
     }
 
-    /** Whether the kernel lets only root use a FUSE mount, and looks at no permissions. */
+    /** Whether the kernel lets only root use a FUSE mount. */
     public boolean onlyRoot() {
         return onlyRoot;
     }
 
-    /** Where the file locks of programs are to hold. */
+    /** Where the file locks of programs are to hold. With no other mount the kernel's own are right, and free. */
     public Scope fileLocks() {
-        return fileLocks;
+        return exclusive ? Scope.LOCAL : fileLocks;
     }
 
     /** Whether a FUSE mount gets a new daemon when its daemon dies. */
@@ -222,11 +220,6 @@ public final class MountOptions {
         return restartsAfterLoss;
     }
 
-    /** Whether the option close_errors was given, which has no effect. */
-    public boolean closeErrors() {
-        return closeErrors;
-    }
-
     /** The options that may change while mounted, as they are now: an option string. */
     public String changeable() {
         return Stream.concat(
@@ -237,7 +230,7 @@ public final class MountOptions {
                 .collect(Collectors.joining(","));
     }
 
-    /** Takes the values of {@link #changeable} of any release; unknown options are left out. */
+    /** Takes the values of {@link #changeable}. */
     public void change(String text) throws FsException {
         for (String word : text.split(",", -1)) {
             if (knows(word)) {
@@ -251,7 +244,7 @@ public final class MountOptions {
         return transport;
     }
 
-    /** none, attributes, leased or full: what the kernel may cache of a FUSE mount. */
+    /** none, attributes or leased: what the kernel may cache of a FUSE mount. */
     public String kernelCache() {
         return kernelCache;
     }
@@ -284,7 +277,6 @@ public final class MountOptions {
                                 "only_root",
                                 "norestart",
                                 "restart_with_silent_data_loss",
-                                "close_errors",
                                 "cache",
                                 "transport",
                                 "file_locks",
@@ -317,7 +309,6 @@ public final class MountOptions {
             case "only_root" -> onlyRoot;
             case "norestart" -> !restarts;
             case "restart_with_silent_data_loss" -> restartsAfterLoss;
-            case "close_errors" -> closeErrors;
             case "cache" -> kernelCache.equals(other.kernelCache);
             case "file_locks" -> fileLocks == other.fileLocks;
             case "networks" -> networks.equals(other.networks);

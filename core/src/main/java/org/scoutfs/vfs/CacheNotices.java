@@ -21,9 +21,9 @@ final class CacheNotices {
         owner = newOwner;
     }
 
-    /** Contents or attributes were changed; whoever {@code comesThroughCaches} has told the owner. */
+    /** Contents or attributes were changed; a caller that is {@code alreadyChecked} has told the owner. */
     void changed(Credentials who, long ino, boolean contents) {
-        if (!who.comesThroughCaches()) {
+        if (!who.alreadyChecked()) {
             changed(ino, contents);
         }
     }

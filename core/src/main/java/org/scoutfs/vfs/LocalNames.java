@@ -134,7 +134,7 @@ final class LocalNames {
             permissions.mayCreate(who, dir, name);
         }
         try (Pinned pinned = Pinned.of(fs, ino)) {
-            fs.link(ino, dir, name, who.comesThroughCaches());
+            fs.link(ino, dir, name, who.alreadyChecked());
             synchronous.made(Synchronous.NAMES);
             Attributes attributes = pinned.inode().attributes();
             fs.context().inodes().lookups().increment(ino);

@@ -53,7 +53,7 @@ final class LocalOpenFile implements OpenFile {
 
     /** The pin of the inode becomes that of the file. */
     static LocalOpenFile of(Credentials who, Inode inode, int flags, Attributes attributes) {
-        boolean behindCaches = !who.comesThroughCaches();
+        boolean behindCaches = !who.alreadyChecked();
         boolean kills = behindCaches && Modes.isWritable(flags) && !who.capable(Capability.FSETID);
         return new LocalOpenFile(
                 inode, flags, attributes.mode() & Modes.S_IFMT, attributes.offlineBlocks() != 0, kills, behindCaches);

@@ -204,12 +204,12 @@ public final class LocalVfs implements Vfs {
 
     @Override
     public Attributes setattr(Credentials who, long ino, AttributeChanges changes) throws FsException {
-        if (changes.size() != null && who.comesThroughCaches()) {
+        if (changes.size() != null && who.alreadyChecked()) {
             Attributes resized = setSize(who, ino, changes);
             synchronous.made(Synchronous.EVERYTHING);
             return resized;
         }
-        if (changes.size() == null && !who.comesThroughCaches()) {
+        if (changes.size() == null && !who.alreadyChecked()) {
             // Stores through mappings that come back later would move these times.
             notices.settle(ino);
         }
@@ -306,7 +306,7 @@ public final class LocalVfs implements Vfs {
 
     @Override
     public OpenFile open(Credentials who, long ino, int flags) throws FsException {
-        return open(who, ino, flags, !who.comesThroughCaches() && !who.capable(Capability.FSETID));
+        return open(who, ino, flags, !who.alreadyChecked() && !who.capable(Capability.FSETID));
     }
 
     @Override

@@ -7,7 +7,5 @@ public enum CacheMode {
     /** Attributes and pages; names are looked up each time. */
     ATTRIBUTES,
     /** Names too, each for a moment: the kernel asks again by itself. */
-    LEASED,
-    /** The same as {@link #LEASED}. */
-    FULL
+    LEASED
 }

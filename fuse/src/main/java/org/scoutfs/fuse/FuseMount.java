@@ -22,6 +22,7 @@ import org.scoutfs.fuse.mount.MountTrial;
 import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.fuse.notify.RequestBarrier;
 import org.scoutfs.fuse.operation.Callers;
+import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.restart.Succession;
 import org.scoutfs.fuse.transport.InFlight;
@@ -45,15 +46,11 @@ public final class FuseMount implements AutoCloseable {
 
     private final Kernel kernel;
     private final Path mountPoint;
-    private final CacheMode cacheMode;
     private final RequestTimeout timeout;
     private final DeviceNumber device;
     private final Host host;
     private final ConnectionLife life;
     private final FuseParts parts;
-
-    /** A request that waits now. */
-    public record WaitingRequest(String operation, long ino, int pid, long waitingNanos) {}
 
     /**
      * A request that waits now.
@@ -91,7 +88,6 @@ public final class FuseMount implements AutoCloseable {
         this.life = new ConnectionLife(kernel, mountPoint, sessionEnd, machine);
         this.host = life.host;
         this.mountPoint = mountPoint;
-        this.cacheMode = negotiated.cacheMode();
         this.timeout = negotiated.timeout();
 
         MountTable.@Nullable Entry entry = kernel.entry();
@@ -168,8 +164,7 @@ public final class FuseMount implements AutoCloseable {
             throws IOException {
         try {
             FileLocks locks = vfs.fileLocks();
-            // With no other mount the kernel's own locks are right, and cost nothing.
-            boolean keepsLocks = locks != null && locks.scope() == Scope.CLUSTER && !options.exclusive();
+            boolean keepsLocks = locks != null && locks.scope() == Scope.CLUSTER;
             Negotiated negotiated = Negotiated.with(kernel, options, keepsLocks, ledger);
             LOG.log(
                     System.Logger.Level.INFO,
@@ -178,7 +173,7 @@ public final class FuseMount implements AutoCloseable {
                     NameText.of(target),
                     negotiated.minor(),
                     Long.toHexString(negotiated.flags()),
-                    negotiated.cacheMode(),
+                    options.cacheMode(),
                     negotiated.rings() != null ? "io_uring" : "device");
             FuseMount mount = new FuseMount(
                     kernel,
@@ -204,12 +199,34 @@ public final class FuseMount implements AutoCloseable {
     }
 
     /**
-     * Takes up the mount of an earlier daemon, which runs no more. Requests are held until {@link Succession#resume}.
+     * Checks that this daemon serves what the kernel has settled for a connection, which nothing can change.
+     *
+     * @param locks where the mount's options want file locks to hold
+     * @throws FsException EOPNOTSUPP if it does not
+     */
+    public static void checkInheritable(MountTable.Entry entry, Ledger ledger, Scope locks) throws FsException {
+        long flags = ledger.get(Ledger.Word.FUSE_FLAGS);
+        String obstacle;
+        if ((flags & InitFlag.ATOMIC_O_TRUNC) == 0) {
+            // The flag is off exactly where OPEN was refused.
+            obstacle = "opens the files of this mount without asking its daemon";
+        } else if (!List.of(entry.superOptions().split(",", -1)).contains("default_permissions")) {
+            obstacle = "checks no permissions on this mount";
+        } else if (locks == Scope.CLUSTER && (flags & InitFlag.POSIX_LOCKS) == 0) {
+            obstacle = "keeps the file locks of this mount to itself";
+        } else {
+            return;
+        }
+        throw new FsException(Errno.EOPNOTSUPP, "the kernel " + obstacle + ": unmount and mount again");
+    }
+
+    /**
+     * Takes up the mount of a predecessor, which runs no more. Requests are held until {@link Succession#resume}.
      * The connection stays if this fails.
      *
      * @param vfs has not joined the cluster yet
      * @param options as those of the first daemon
-     * @param sinceNanos by when the earlier daemon had ended
+     * @param sinceNanos by when the predecessor had ended
      */
     public static FuseMount inherit(
             Kernel kernel,
@@ -222,14 +239,7 @@ public final class FuseMount implements AutoCloseable {
             Host host,
             Counters counters)
             throws IOException {
-        Negotiated negotiated = Negotiated.of(ledger, options);
-        if (negotiated.risksAppends()) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "{0} was mounted by an earlier release: appends beside a mapping can become zeros until it is"
-                            + " unmounted and mounted again",
-                    NameText.of(target));
-        }
+        Negotiated negotiated = Negotiated.of(ledger);
         FuseMount mount = new FuseMount(kernel, target, options, negotiated, ledger, vfs, sessionEnd, host, counters);
         Succession succession = Objects.requireNonNull(mount.succession());
         succession.inherit(sinceNanos, TimeUnit.MILLISECONDS.toNanos(options.nameMs()));
@@ -273,11 +283,6 @@ public final class FuseMount implements AutoCloseable {
         return device;
     }
 
-    /** What the kernel may keep; {@link CacheMode#LEASED} if {@link CacheMode#FULL} was asked for. */
-    public CacheMode cacheMode() {
-        return cacheMode;
-    }
-
     /** Logs what the host's settings can do to a mount whose requests may wait for long. */
     public void warnOfRequestTimeout() {
         timeout.warn();
@@ -289,24 +294,6 @@ public final class FuseMount implements AutoCloseable {
     }
 
     /** Requests that wait now for a lock, a peer, a device or offline data. */
-    public List<WaitingRequest> waiting() {
-        List<WaitingRequest> waiting = new ArrayList<>();
-        long now = host.clock().nanoTime();
-        for (Reader reader : parts.readers.all()) {
-            InFlight.View view = reader.exchange().inFlight().view();
-            if (reader.isWaiting() && view.unique() != 0) {
-                waiting.add(new WaitingRequest(
-                        Opcode.name(view.opcode()), view.node(), view.pid(), now - reader.waitingSince()));
-            }
-        }
-        for (Parked request : parts.parked.all()) {
-            InFlight.View view = request.view;
-            waiting.add(new WaitingRequest(Opcode.name(view.opcode()), view.node(), view.pid(), now - request.since));
-        }
-        return waiting;
-    }
-
-    /** As {@link #waiting()}, with what they wait for. */
     public List<Wait> waits() {
         List<Wait> waits = new ArrayList<>();
         long now = host.clock().nanoTime();
@@ -344,17 +331,6 @@ public final class FuseMount implements AutoCloseable {
     /** Logs operations that take at least so many milliseconds, 0: none. The limit is asked for each time. */
     public void logSlowOperations(LongSupplier limitMs) {
         parts.dispatcher.slow().setLimitMs(limitMs);
-    }
-
-    /** Number of {@link #waiting()}. */
-    public int waitingCount() {
-        int count = parts.parked.count();
-        for (Reader reader : parts.readers.all()) {
-            if (reader.isWaiting()) {
-                count++;
-            }
-        }
-        return count;
     }
 
     /** Returns when the mount has ended, by whomever, and the session end has run. */

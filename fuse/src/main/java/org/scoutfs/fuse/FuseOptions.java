@@ -24,8 +24,6 @@ import org.scoutfs.fuse.mount.MountRequest;
  *     keep; files opened in 30 times that time are read past the page cache; 0: it always keeps what it gets
  * @param labels words such as {@code context=...} for the kernel's security module, comma separated; left out where
  *     SELinux is off, as mount(8) does
- * @param exclusive no other mount has the volume: kernels before 6.16 open files without asking
- * @param onlyRoot the kernel lets nobody but root in, whatever {@code allowOther} says, and looks at no permissions
  * @param nameMs how long the kernel may keep a name, and another mount has to wait for a directory in use
  */
 public record FuseOptions(
@@ -44,8 +42,6 @@ public record FuseOptions(
         Transport transport,
         int calmMs,
         String labels,
-        boolean exclusive,
-        boolean onlyRoot,
         int nameMs) {
     private static final int MAX_WRITE_BYTES = 4 << 20;
 
@@ -66,158 +62,25 @@ public record FuseOptions(
         }
     }
 
-    /** Without labels. */
-    public FuseOptions(
-            String source,
-            boolean blockDevice,
-            CacheMode cacheMode,
-            boolean acl,
-            long mountFlags,
-            boolean allowOther,
-            boolean viaHelper,
-            int maxWriteBytes,
-            int readers,
-            int maxReaders,
-            int maxBackground,
-            int readaheadKiB,
-            Transport transport,
-            int calmMs) {
-        this(
-                source,
-                blockDevice,
-                cacheMode,
-                acl,
-                mountFlags,
-                allowOther,
-                viaHelper,
-                maxWriteBytes,
-                readers,
-                maxReaders,
-                maxBackground,
-                readaheadKiB,
-                transport,
-                calmMs,
-                "");
-    }
-
-    /** Others may have the volume, too. */
-    public FuseOptions(
-            String source,
-            boolean blockDevice,
-            CacheMode cacheMode,
-            boolean acl,
-            long mountFlags,
-            boolean allowOther,
-            boolean viaHelper,
-            int maxWriteBytes,
-            int readers,
-            int maxReaders,
-            int maxBackground,
-            int readaheadKiB,
-            Transport transport,
-            int calmMs,
-            String labels) {
-        this(
-                source,
-                blockDevice,
-                cacheMode,
-                acl,
-                mountFlags,
-                allowOther,
-                viaHelper,
-                maxWriteBytes,
-                readers,
-                maxReaders,
-                maxBackground,
-                readaheadKiB,
-                transport,
-                calmMs,
-                labels,
-                false);
-    }
-
-    /** For all users. */
-    public FuseOptions(
-            String source,
-            boolean blockDevice,
-            CacheMode cacheMode,
-            boolean acl,
-            long mountFlags,
-            boolean allowOther,
-            boolean viaHelper,
-            int maxWriteBytes,
-            int readers,
-            int maxReaders,
-            int maxBackground,
-            int readaheadKiB,
-            Transport transport,
-            int calmMs,
-            String labels,
-            boolean exclusive) {
-        this(
-                source,
-                blockDevice,
-                cacheMode,
-                acl,
-                mountFlags,
-                allowOther,
-                viaHelper,
-                maxWriteBytes,
-                readers,
-                maxReaders,
-                maxBackground,
-                readaheadKiB,
-                transport,
-                calmMs,
-                labels,
-                exclusive,
-                false);
-    }
-
-    /** Names are kept for a second. */
-    public FuseOptions(
-            String source,
-            boolean blockDevice,
-            CacheMode cacheMode,
-            boolean acl,
-            long mountFlags,
-            boolean allowOther,
-            boolean viaHelper,
-            int maxWriteBytes,
-            int readers,
-            int maxReaders,
-            int maxBackground,
-            int readaheadKiB,
-            Transport transport,
-            int calmMs,
-            String labels,
-            boolean exclusive,
-            boolean onlyRoot) {
-        this(
-                source,
-                blockDevice,
-                cacheMode,
-                acl,
-                mountFlags,
-                allowOther,
-                viaHelper,
-                maxWriteBytes,
-                readers,
-                maxReaders,
-                maxBackground,
-                readaheadKiB,
-                transport,
-                calmMs,
-                labels,
-                exclusive,
-                onlyRoot,
-                NAME_MS);
-    }
-
     /** Everything as a cluster mount wants it, on a plain (not block device) mount. */
     public static FuseOptions of(String source) {
         return new FuseOptions(
-                source, false, CacheMode.FULL, true, 0, true, false, 1 << 20, 0, 1024, 256, 4096, Transport.AUTO, 2000);
+                source,
+                false,
+                CacheMode.LEASED,
+                true,
+                0,
+                true,
+                false,
+                1 << 20,
+                0,
+                1024,
+                256,
+                4096,
+                Transport.AUTO,
+                2000,
+                "",
+                NAME_MS);
     }
 
     public FuseOptions withBlockDevice(boolean value) {
@@ -275,14 +138,6 @@ public record FuseOptions(
         return with(change -> change.labels = value);
     }
 
-    public FuseOptions withExclusive(boolean value) {
-        return with(change -> change.exclusive = value);
-    }
-
-    public FuseOptions withOnlyRoot(boolean value) {
-        return with(change -> change.onlyRoot = value);
-    }
-
     private FuseOptions with(Consumer<Change> step) {
         Change change = new Change(this);
         step.accept(change);
@@ -290,7 +145,7 @@ public record FuseOptions(
     }
 
     public MountRequest toMount() {
-        return new MountRequest(source, blockDevice, mountFlags, allowOther, viaHelper, labels, onlyRoot);
+        return new MountRequest(source, blockDevice, mountFlags, allowOther, viaHelper, labels);
     }
 
     /** All of it, changeable. */
@@ -310,8 +165,6 @@ public record FuseOptions(
         private Transport transport;
         private int calmMs;
         private String labels;
-        private boolean exclusive;
-        private boolean onlyRoot;
         private int nameMs;
 
         Change(FuseOptions before) {
@@ -330,8 +183,6 @@ public record FuseOptions(
             transport = before.transport;
             calmMs = before.calmMs;
             labels = before.labels;
-            exclusive = before.exclusive;
-            onlyRoot = before.onlyRoot;
             nameMs = before.nameMs;
         }
 
@@ -352,8 +203,6 @@ public record FuseOptions(
                     transport,
                     calmMs,
                     labels,
-                    exclusive,
-                    onlyRoot,
                     nameMs);
         }
     }

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
-import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.fuse.cache.DirectoryNodes;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroups;
 import org.scoutfs.fuse.caller.CallerState;
-import org.scoutfs.fuse.exclusive.ExclusiveFiles;
 import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.LiveFlags;
@@ -35,15 +33,6 @@ import org.scoutfs.vfs.Vfs;
  * before it; {@link #start} lets requests come; {@link #end} takes everything down when the kernel has let go.
  */
 final class FuseParts {
-    /** They stay at 0. Scripts may read them in the files of a mount. */
-    private static final List<String> UNUSED_COUNTERS = List.of(
-            "fuse_notify_names",
-            "fuse_notify_names_stuck",
-            "fuse_notify_names_unsure",
-            "fuse_notify_epochs",
-            "fuse_changes_restarted",
-            "fuse_new_files_given",
-            "fuse_new_files_refused");
 
     final Session session;
     final ParkedRequests parked;
@@ -75,7 +64,7 @@ final class FuseParts {
         Terms terms = negotiated.terms(options);
         CallerState callers = new CallerState(kernel.processes());
         KernelGroups groups = new KernelGroups(host.clock(), options.calmMs(), options.nameMs());
-        OpenFiles files = terms.opensItself() ? new ExclusiveFiles(vfs, groups, host) : new OpenFiles(vfs, host);
+        OpenFiles files = new OpenFiles(vfs, host);
         this.parked = new ParkedRequests(
                 host.clock(),
                 callers,
@@ -132,12 +121,7 @@ final class FuseParts {
         counters.gauge(
                 "fuse_requests_waiting",
                 () -> allReaders().stream().filter(Reader::isWaiting).count());
-        UNUSED_COUNTERS.forEach(counters::get);
         connect(vfs);
-        FileLocks locks = vfs.fileLocks();
-        if (locks != null && !terms.sendsLocks()) {
-            locks.makeLocal();
-        }
     }
 
     private void connect(Vfs vfs) {

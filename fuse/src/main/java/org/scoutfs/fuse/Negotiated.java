@@ -33,9 +33,6 @@ import org.scoutfs.libc.Platform;
  * @param maxReadahead bytes, as the kernel offered
  * @param maxWriteBytes largest READ and WRITE
  * @param maxPages the same in pages of this machine
- * @param cacheMode what the kernel may keep
- * @param opensItself whether the kernel is to open files without asking
- * @param onlyRoot whether the kernel lets in root only, and does not look at permissions
  * @param timeout after which the kernel ends the mount
  * @param rings memory for requests over io_uring; null if they come over the device
  */
@@ -45,9 +42,6 @@ record Negotiated(
         int maxReadahead,
         int maxWriteBytes,
         int maxPages,
-        CacheMode cacheMode,
-        boolean opensItself,
-        boolean onlyRoot,
         RequestTimeout timeout,
         @Nullable RingMemory rings) {
     private static final System.Logger LOG = System.getLogger(Negotiated.class.getName());
@@ -83,7 +77,7 @@ record Negotiated(
                 Negotiated negotiated =
                         answer(x.request(), options, locks, Platform.pageBytes(), RequestTimeout.ofKernel());
                 if (ledger != null && negotiated.canLast()) {
-                    negotiated = negotiated.notedIn(ledger, options);
+                    negotiated = negotiated.notedIn(ledger);
                 }
                 int sent = x.send(0, negotiated.write(x.reply(), options));
                 if (sent < 0) {
@@ -106,31 +100,12 @@ record Negotiated(
     }
 
     /** The same, with the memory for io_uring in the ledger. */
-    private Negotiated notedIn(Ledger ledger, FuseOptions options) throws IOException {
-        if (mayOpenItself(options) && !opensItself) {
-            // Earlier releases would refuse OPEN, and lose O_TRUNC.
-            ledger.set(Ledger.Word.VERSION, Ledger.VERSION_OPEN);
-        }
-        if ((flags & InitFlag.POSIX_LOCKS) != 0) {
-            // Earlier releases would drop the locks, and refuse new ones.
-            ledger.set(Ledger.Word.VERSION, Ledger.VERSION_FILE_LOCKS);
-        }
+    private Negotiated notedIn(Ledger ledger) throws IOException {
         ledger.set(Ledger.Word.FUSE_MINOR, minor);
         ledger.set(Ledger.Word.FUSE_FLAGS, flags);
         ledger.set(Ledger.Word.FUSE_MAX_WRITE, maxWriteBytes);
         ledger.set(Ledger.Word.FUSE_TIMEOUT_SECONDS, timeout.inForceSeconds());
-        RingMemory lasting = rings(ledger);
-        return new Negotiated(
-                minor,
-                flags,
-                maxReadahead,
-                maxWriteBytes,
-                maxPages,
-                cacheMode,
-                opensItself,
-                onlyRoot,
-                timeout,
-                lasting);
+        return new Negotiated(minor, flags, maxReadahead, maxWriteBytes, maxPages, timeout, rings(ledger));
     }
 
     private static @Nullable RingMemory rings(Ledger ledger) throws IOException {
@@ -139,44 +114,18 @@ record Negotiated(
                 : RingMemory.in(ledger, RingSupport.queues(), (int) ledger.get(Ledger.Word.FUSE_MAX_WRITE));
     }
 
-    /** What the first daemon of a mount has settled, with the same options. */
-    static Negotiated of(Ledger ledger, FuseOptions options) throws IOException {
+    /** What the first daemon of a mount has settled. */
+    static Negotiated of(Ledger ledger) throws IOException {
         long flags = ledger.get(Ledger.Word.FUSE_FLAGS);
         int maxWrite = (int) ledger.get(Ledger.Word.FUSE_MAX_WRITE);
-        CacheMode mode = mode(options);
         return new Negotiated(
                 (int) ledger.get(Ledger.Word.FUSE_MINOR),
                 flags,
                 0,
                 maxWrite,
                 maxWrite / Platform.pageBytes(),
-                mode,
-                opensItself(options, flags),
-                options.onlyRoot(),
                 new RequestTimeout(0, (int) ledger.get(Ledger.Word.FUSE_TIMEOUT_SECONDS)),
                 rings(ledger));
-    }
-
-    /** Whether appends beside a mapping can become zeros: only on a mount that an earlier release has made. */
-    boolean risksAppends() {
-        return opensItself && minor >= Wire.MINOR_WIPES_BEHIND_END;
-    }
-
-    private static CacheMode mode(FuseOptions options) {
-        return options.cacheMode() == CacheMode.FULL ? CacheMode.LEASED : options.cacheMode();
-    }
-
-    /** Pages of files that nobody opens here could not be kept out of the kernel. */
-    private static boolean mayOpenItself(FuseOptions options) {
-        return options.exclusive() && options.cacheMode() != CacheMode.NONE;
-    }
-
-    /**
-     * The flags of the connection decide, since a kernel that has stopped sending OPEN never sends it again. Every
-     * release has left ATOMIC_O_TRUNC off exactly where it refuses OPEN.
-     */
-    private static boolean opensItself(FuseOptions options, long flags) {
-        return mayOpenItself(options) && (flags & InitFlag.ATOMIC_O_TRUNC) == 0;
     }
 
     /** @param pageBytes of the kernel's page cache: it asks for whole pages, so there has to be room for one */
@@ -192,15 +141,9 @@ record Negotiated(
         }
         int minor = Math.min(theirs, Wire.MINOR);
         long offered = offered(init);
-        CacheMode mode = mode(options);
-        long flags = (wanted(options, mode) | (timeout.isToBeAskedFor() ? InitFlag.REQUEST_TIMEOUT : 0)) & offered;
+        long flags = (wanted(options) | (timeout.isToBeAskedFor() ? InitFlag.REQUEST_TIMEOUT : 0)) & offered;
         if (locks && (offered & FILE_LOCKS) == FILE_LOCKS) {
             flags |= FILE_LOCKS;
-        }
-        // Without OPEN all writes go through the pages, where newer kernels can zero an append (decision 38).
-        if (mayOpenItself(options) && minor < Wire.MINOR_WIPES_BEHIND_END) {
-            // Else nobody hears of O_TRUNC.
-            flags &= ~InitFlag.ATOMIC_O_TRUNC;
         }
         int pages = Math.max(1, options.maxWriteBytes() / pageBytes);
         if ((flags & InitFlag.MAX_PAGES) == 0) {
@@ -211,28 +154,12 @@ record Negotiated(
         if (rings != null) {
             flags |= InitFlag.OVER_IO_URING;
         }
-        return new Negotiated(
-                minor,
-                flags,
-                init.int32(InitIn.MAX_READAHEAD),
-                maxWrite,
-                pages,
-                mode,
-                opensItself(options, flags),
-                options.onlyRoot(),
-                timeout,
-                rings);
+        return new Negotiated(minor, flags, init.int32(InitIn.MAX_READAHEAD), maxWrite, pages, timeout, rings);
     }
 
     Terms terms(FuseOptions options) {
-        return new Terms(
-                minor,
-                flags,
-                options.maxBackground(),
-                cacheMode != CacheMode.NONE,
-                cacheMode == CacheMode.LEASED,
-                opensItself,
-                onlyRoot);
+        CacheMode mode = options.cacheMode();
+        return new Terms(minor, flags, options.maxBackground(), mode != CacheMode.NONE, mode == CacheMode.LEASED);
     }
 
     /** Puts the INIT reply into the body. @return body length */
@@ -289,7 +216,7 @@ record Negotiated(
         return low & ~InitFlag.INIT_EXT;
     }
 
-    private static long wanted(FuseOptions options, CacheMode mode) {
+    private static long wanted(FuseOptions options) {
         long flags = InitFlag.ASYNC_READ
                 | InitFlag.ATOMIC_O_TRUNC
                 | InitFlag.EXPORT_SUPPORT
@@ -308,11 +235,10 @@ record Negotiated(
                 | InitFlag.CREATE_SUPP_GROUP
                 | InitFlag.HAS_EXPIRE_ONLY
                 | InitFlag.DIRECT_IO_ALLOW_MMAP;
-        // With it the kernel would check permissions, whatever the mount was asked for.
-        if (options.acl() && !options.onlyRoot()) {
+        if (options.acl()) {
             flags |= InitFlag.POSIX_ACL;
         }
-        if (mode == CacheMode.LEASED) {
+        if (options.cacheMode() == CacheMode.LEASED) {
             // Without kept names the next stat looks each one up again, and a listing with attributes was in vain.
             flags |= InitFlag.DO_READDIRPLUS | InitFlag.READDIRPLUS_AUTO;
         }

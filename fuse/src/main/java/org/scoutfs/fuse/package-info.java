@@ -7,7 +7,6 @@
  *   fuse        {@link org.scoutfs.fuse.FuseMount}; {@code FuseParts} builds the parts and takes them down in reverse
  *   restart     what lets a mount outlive its daemon
  *   operation   each request, translated to the file system and back
- *   exclusive   what only mounts with that option need
  *   cache       what the kernel was given to keep, and how it is taken back when a cluster lock goes
  *   notify      the threads that send notifications
  *   file        open files, and what is stored into them through mappings

@@ -51,9 +51,7 @@ final class ArchiveMounts implements AutoCloseable {
                 throws Exception {
             mount = Mount.open(host, meta, data, MountOptions.parse(options));
             directory = Files.createDirectory(base.resolve(name));
-            fuse = fuseOptions.exclusive()
-                    ? UnaskedOpens.mount(mount.vfs(), directory, fuseOptions, _ -> {}, host, mount.counters())
-                    : FuseMount.mount(mount.vfs(), directory, fuseOptions, host, mount.counters());
+            fuse = FuseMount.mount(mount.vfs(), directory, fuseOptions, host, mount.counters());
         }
 
         String path(String name) {
@@ -105,11 +103,6 @@ final class ArchiveMounts implements AutoCloseable {
     }
 
     ArchiveMounts(Transport transport) throws Exception {
-        this(transport, false);
-    }
-
-    /** @param exclusive the kernel opens files without asking; only mount A is used then */
-    ArchiveMounts(Transport transport, boolean exclusive) throws Exception {
         Needs.fuse();
         if (transport == Transport.IO_URING) {
             RingSupport.switchOn();
@@ -131,8 +124,7 @@ final class ArchiveMounts implements AutoCloseable {
         for (MkfsImage.Write write : image.writes()) {
             (write.device() == MkfsImage.Device.META ? meta : data).write(write.offsetBytes(), write.bytes());
         }
-        FuseOptions options =
-                FuseOptions.of("data-test").withTransport(transport).withExclusive(exclusive);
+        FuseOptions options = FuseOptions.of("data-test").withTransport(transport);
         a = new Node(meta.open(Access.READ_WRITE), data.open(Access.READ_WRITE), "quorum_slot_nr=0", "a", options);
         b = new Node(meta.open(Access.READ_WRITE), data.open(Access.READ_WRITE), "", "b", options);
     }

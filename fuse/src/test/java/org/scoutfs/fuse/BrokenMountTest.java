@@ -2,7 +2,9 @@ package org.scoutfs.fuse;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,19 +20,26 @@ class BrokenMountTest {
             value = Transport.class,
             names = {"DEVICE", "IO_URING"})
     void aReaderThatFailsEndsTheMount(Transport transport) throws Exception {
-        try (Mounted m = Mounted.unaskedIfExclusive(
-                FuseOptions.of("memory").withExclusive(true).withTransport(transport))) {
+        try (Mounted m = new Mounted(FuseOptions.of("memory").withTransport(transport))) {
             Client client = m.client();
             long fd = client.number("open", m.path("f"), O_CREAT_RDWR, "0644");
             assertThat(client.number("pwrite", fd, 0, "text")).isEqualTo(4);
             Client other = m.client();
             long otherFd = other.number("open", m.path("f"), O_CREAT_RDWR, "0644");
-            m.vfs.failsToRelease = true;
-            // An exclusive mount opens a file for each request on contents, and closes it after that.
-            assertThat(client.number("pwrite", fd, 0, "text")).isNegative();
+            // A reader asks for this limit after a request that has waited, and before it answers.
+            m.mount.logSlowOperations(() -> {
+                throw new IllegalStateException("no limit");
+            });
+            long file = Long.parseLong(client.call("stat", m.path("f")).split(" ", -1)[0]);
+            Gates.Gate gate = m.vfs.gates.close("write", file);
+            CompletableFuture<String> written = client.later("pwrite", fd, 0, "text");
+            await().until(() -> gate.waiting() == 1);
+            gate.open();
+
+            assertThat(Long.parseLong(written.get())).isNegative();
             assertThat(other.number("pwrite", otherFd, 0, "text")).isNegative();
             m.mount.awaitUnmounted();
-            assertThat(m.failed.get()).hasMessage("released in vain");
+            assertThat(m.failed.get()).hasMessage("no limit");
             assertThat(m.ended.get()).isFalse();
         }
     }

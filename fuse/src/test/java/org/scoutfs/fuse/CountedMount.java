@@ -27,7 +27,7 @@ final class CountedMount implements AutoCloseable {
 
     CountedMount(FuseOptions options) throws IOException, InterruptedException {
         // Names outlast the test, however busy the machine is.
-        m = Mounted.unaskedIfExclusive(options.withTransport(Transport.DEVICE).withNames(60_000));
+        m = new Mounted(options.withTransport(Transport.DEVICE).withNames(60_000));
         c = m.client();
         assertThat(c.number("mkdir", m.path("d"), "0755")).isZero();
         write("d/f", O_CREATE_NEW);
@@ -36,12 +36,9 @@ final class CountedMount implements AutoCloseable {
         // A read moves a time, which the kernel then asks for.
         assertThat(c.call("stat", m.path("d"))).contains(" 40755 ");
         assertThat(c.call("stat", m.path("d/f"))).contains(" 100644 ");
-        // Nobody waits for a RELEASE: it comes when it comes. Where the kernel opens files without asking there is
-        // none.
+        // Nobody waits for a RELEASE: it comes when it comes.
         patiently(() -> assertThat(count("releasedir")).isEqualTo(count("opendir")));
-        if (!options.exclusive()) {
-            patiently(() -> assertThat(count("release")).isEqualTo(count("open") + count("create")));
-        }
+        patiently(() -> assertThat(count("release")).isEqualTo(count("open") + count("create")));
         before = requests();
     }
 

@@ -28,7 +28,6 @@ class FuseFloorsTest {
             ROOT + ".file",
             ROOT + ".notify",
             ROOT + ".cache",
-            ROOT + ".exclusive",
             ROOT + ".operation",
             ROOT + ".restart",
             ROOT);

@@ -130,7 +130,7 @@ class LeasedNamesTest {
         await().until(() -> slow.waiting() == 1);
         assertThat(other.number("occupy", 400)).isZero();
         slow.open();
-        await().pollInterval(Duration.ofMillis(1)).until(() -> m.mount.waitingCount() == 0);
+        await().pollInterval(Duration.ofMillis(1)).until(() -> m.mount.waits().size() == 0);
         revoke(dir, () -> node(dir).remove(bytes("f")));
         assertThat(renewal.get(10, SECONDS)).startsWith(file + " ");
         assertThat(c.number("stat", m.path("d/f"))).isEqualTo(-2);
@@ -147,7 +147,7 @@ class LeasedNamesTest {
         await().until(() -> slow.waiting() == 1);
         assertThat(other.number("occupy", 400)).isZero();
         slow.open();
-        await().pollInterval(Duration.ofMillis(1)).until(() -> m.mount.waitingCount() == 0);
+        await().pollInterval(Duration.ofMillis(1)).until(() -> m.mount.waits().size() == 0);
         revoke(dir, () -> node(dir).remove(bytes("g")));
         assertThat(listing.get(10, SECONDS)).contains(" g");
         assertThat(c.number("stat", m.path("d/g"))).isEqualTo(-2);

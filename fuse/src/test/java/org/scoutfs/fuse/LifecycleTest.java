@@ -106,8 +106,8 @@ class LifecycleTest {
             for (int i = 0; i < 20; i++) {
                 waiting.add(m.client().later("stat", m.path("d/x" + i)));
             }
-            await().until(() -> m.mount.waitingCount() == 20);
-            assertThat(m.mount.waiting()).allSatisfy(w -> {
+            await().until(() -> m.mount.waits().size() == 20);
+            assertThat(m.mount.waits()).allSatisfy(w -> {
                 assertThat(w.operation()).isEqualTo("lookup");
                 assertThat(w.ino()).isEqualTo(dir);
                 assertThat(w.pid()).isPositive();
@@ -119,7 +119,7 @@ class LifecycleTest {
                 assertThat(w.get(5, SECONDS)).isEqualTo("-2");
             }
             // A reader notes that after its answer.
-            await().until(() -> m.mount.waitingCount() == 0);
+            await().until(() -> m.mount.waits().size() == 0);
         }
     }
 
@@ -192,11 +192,11 @@ class LifecycleTest {
             killed.later("stat", m.path("d/x"));
             Client patient = m.client();
             CompletableFuture<String> waits = patient.later("stat", m.path("d/y"));
-            await().until(() -> m.mount.waitingCount() == 2);
+            await().until(() -> m.mount.waits().size() == 2);
             patient.signal("HUP");
             killed.signal("KILL");
             assertThat(killed.ended(5)).isTrue();
-            await().until(() -> m.mount.waitingCount() == 1);
+            await().until(() -> m.mount.waits().size() == 1);
             revocation.finish();
             assertThat(waits.get(5, SECONDS)).isEqualTo("-2");
         }

@@ -97,7 +97,7 @@ class ManyWaitersTest {
     }
 
     private void awaitWaiting(int count) {
-        await().atMost(2, MINUTES).until(() -> m.a.fuse.waitingCount() == count);
+        await().atMost(2, MINUTES).until(() -> m.a.fuse.waits().size() == count);
     }
 
     /** By requests in the background, which the kernel limits. */

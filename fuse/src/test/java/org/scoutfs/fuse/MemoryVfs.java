@@ -46,9 +46,6 @@ public class MemoryVfs implements Vfs {
     /** How often each file has lost contents. */
     volatile long losses;
 
-    /** A defect: the next file that is released makes trouble. */
-    volatile boolean failsToRelease;
-
     private final AtomicLong nextIno = new AtomicLong(2048);
     private final Object renaming = new Object();
     private volatile CacheOwner owner = new CacheOwner() {
@@ -567,9 +564,6 @@ public class MemoryVfs implements Vfs {
 
     @Override
     public void release(OpenFile file) {
-        if (failsToRelease) {
-            throw new IllegalStateException("released in vain");
-        }
         MemoryNode node = nodes.get(file.ino());
         if (node == null) {
             throw new IllegalStateException("released an inode that is gone: " + file.ino());

@@ -29,15 +29,6 @@ public final class Mounted implements AutoCloseable {
     }
 
     Mounted(FuseOptions options, boolean withLocks) throws IOException {
-        this(options, withLocks, false);
-    }
-
-    /** On any kernel, an exclusive mount has {@link UnaskedOpens}. */
-    static Mounted unaskedIfExclusive(FuseOptions options) throws IOException {
-        return new Mounted(options, true, options.exclusive());
-    }
-
-    private Mounted(FuseOptions options, boolean withLocks, boolean unasked) throws IOException {
         Needs.fuse();
         if (options.transport() == Transport.IO_URING) {
             RingSupport.switchOn();
@@ -46,9 +37,7 @@ public final class Mounted implements AutoCloseable {
         vfs = new MemoryVfs(withLocks);
         base = Files.createTempDirectory(Path.of("/tmp"), "fuse-test-");
         directory = Files.createDirectory(base.resolve("m"));
-        mount = unasked
-                ? UnaskedOpens.mount(vfs, directory, options, new End(), host, counters)
-                : FuseMount.mount(vfs, directory, options, new End(), host, counters);
+        mount = FuseMount.mount(vfs, directory, options, new End(), host, counters);
     }
 
     private final class End implements SessionEnd {

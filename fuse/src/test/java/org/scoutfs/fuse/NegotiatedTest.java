@@ -28,21 +28,7 @@ class NegotiatedTest {
     private static final FuseOptions OPTIONS = FuseOptions.of("source").withTransport(Transport.DEVICE);
 
     private static FuseOptions options(int maxWriteBytes) {
-        return new FuseOptions(
-                "source",
-                false,
-                CacheMode.FULL,
-                true,
-                0,
-                true,
-                false,
-                maxWriteBytes,
-                0,
-                1024,
-                256,
-                1024,
-                Transport.DEVICE,
-                0);
+        return OPTIONS.withTransfers(maxWriteBytes, 256, 1024);
     }
 
     private static Request init(int minor, long flags) throws Exception {
@@ -56,15 +42,6 @@ class NegotiatedTest {
         Request request = new Request(memory, 0);
         assertThat(request.received(InHeader.SIZE + InitIn.SIZE)).isTrue();
         return request;
-    }
-
-    @ParameterizedTest
-    @CsvSource({"31, true", "43, true", "44, false", "46, false"})
-    void anExclusiveMountAnswersOpenWhereAWriteBackCanZeroAnAppend(int minor, boolean unasked) throws Exception {
-        Negotiated negotiated = answer(init(minor, InitFlag.ATOMIC_O_TRUNC), OPTIONS.withExclusive(true));
-        assertThat(negotiated.opensItself()).isEqualTo(unasked);
-        assertThat(negotiated.flags()).isEqualTo(unasked ? 0 : InitFlag.ATOMIC_O_TRUNC);
-        assertThat(negotiated.risksAppends()).isFalse();
     }
 
     /** The kernel asks for whole pages of its own size, and has to be allowed at least one. */
@@ -92,8 +69,8 @@ class NegotiatedTest {
 
     @Test
     void namesAreKeptForAMomentOnEveryKernel() throws Exception {
-        assertThat(answer(init(44, 0), OPTIONS).cacheMode()).isEqualTo(CacheMode.LEASED);
-        assertThat(answer(init(45, 0), OPTIONS).cacheMode()).isEqualTo(CacheMode.LEASED);
+        assertThat(answer(init(44, 0), OPTIONS).terms(OPTIONS).keepsNames()).isTrue();
+        assertThat(answer(init(45, 0), OPTIONS).terms(OPTIONS).keepsNames()).isTrue();
     }
 
     @Test

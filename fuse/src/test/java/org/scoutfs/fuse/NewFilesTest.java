@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * On an exclusive mount a program reads what another one has just written to a new file: it is right whatever happens
+ * A program reads what another one has just written to a new file: it is right whatever happens
  * to the file.
  */
 @Timeout(value = 30, unit = SECONDS)
@@ -38,13 +38,9 @@ class NewFilesTest {
 
     @BeforeEach
     void mount() throws Exception {
-        m = Mounted.unaskedIfExclusive(
-                FuseOptions.of("memory").withTransport(transport).withExclusive(true));
+        m = new Mounted(FuseOptions.of("memory").withTransport(transport));
         writer = m.client();
         reader = m.client();
-        // The kernel learns by the first OPEN whether it has to ask.
-        assertThat(writer.number("put", m.path("first"), "1")).isEqualTo(1);
-        assertThat(reader.call("get", m.path("first"))).isEqualTo("'1'");
     }
 
     @AfterEach

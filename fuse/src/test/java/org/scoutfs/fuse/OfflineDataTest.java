@@ -94,7 +94,7 @@ class OfflineDataTest {
         for (int i = 0; i < WAITING; i++) {
             readers.add(read(m.client(), m.a.path("f"), 0, i % 2 * BLOCK, BLOCK));
         }
-        await().until(() -> m.a.fuse.waitingCount() == WAITING);
+        await().until(() -> m.a.fuse.waits().size() == WAITING);
         awaitWaiting(new Waiting(file.ino(), 0, READ), new Waiting(file.ino(), 1, READ));
         assertThat(fuseThreads()).isLessThan(threads + 40);
         assertThat(other.number("put", m.a.path("g"), "hello")).isEqualTo(5);
@@ -110,7 +110,7 @@ class OfflineDataTest {
         for (CompletableFuture<String> reader : readers) {
             assertThat(answer(reader)).isEqualTo("4096");
         }
-        assertThat(m.a.fuse.waitingCount()).isZero();
+        assertThat(m.a.fuse.waits().size()).isZero();
     }
 
     /** The kernel would hand the EINTR to a program that has no handler, or one with SA_RESTART. */
@@ -163,7 +163,7 @@ class OfflineDataTest {
         killed.signal("KILL");
         assertThat(killed.ended(10)).isTrue();
         awaitWaiting();
-        assertThat(m.a.fuse.waitingCount()).isZero();
+        assertThat(m.a.fuse.waits().size()).isZero();
     }
 
     @Test
@@ -343,7 +343,7 @@ class OfflineDataTest {
     void aMountWithWaitersCanBeForcedDown() throws Exception {
         offline("f");
         CompletableFuture<String> reader = read(m.client(), m.a.path("f"), 0, 0, BLOCK);
-        await().until(() -> m.a.fuse.waitingCount() == 1);
+        await().until(() -> m.a.fuse.waits().size() == 1);
         assertThatThrownBy(() -> m.a.fuse.unmount(false)).isInstanceOf(FsException.class);
         m.a.fuse.close();
         assertThat(Long.parseLong(answer(reader))).isNegative();

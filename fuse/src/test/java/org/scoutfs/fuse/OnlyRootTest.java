@@ -1,7 +1,6 @@
 package org.scoutfs.fuse;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,11 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.host.Host;
-import org.scoutfs.libc.CFunction;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.testing.Needs;
 
-/** A mount for root only has fewer users and fewer requests, but its files behave as on any other. */
+/** A mount for root only has fewer users, but its files behave as on any other. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OnlyRootTest {
@@ -64,20 +61,19 @@ class OnlyRootTest {
     }
 
     /**
-     * On an ordinary mount and on those of root, each time in a directory of its own. @return what it printed, which is
+     * On an ordinary mount and on one of root, each time in a directory of its own. @return what it printed, which is
      * always the same
      */
     private String everywhere(String name, String script, String... prefix) throws Exception {
         FuseOptions ordinary = FuseOptions.of("only-root-test");
-        FuseOptions onlyRoot = ordinary.withOnlyRoot(true);
+        FuseOptions onlyRoot = ordinary.withAllowOther(false);
         List<String> printed = new ArrayList<>();
-        for (FuseOptions options : List.of(ordinary, onlyRoot, onlyRoot.withExclusive(true))) {
+        for (FuseOptions options : List.of(ordinary, onlyRoot)) {
             try (FuseMount _ = mount(options)) {
                 printed.add(run(base.resolve(name + printed.size()), script, prefix));
             }
         }
         assertThat(printed.get(1)).as("for root only").isEqualTo(printed.get(0));
-        assertThat(printed.get(2)).as("for root only, exclusive").isEqualTo(printed.get(0));
         return printed.get(0);
     }
 
@@ -151,10 +147,6 @@ class OnlyRootTest {
                 """);
     }
 
-    /**
-     * It is checked here what the kernel has not checked. What it has cached it does not ask for, so others have made
-     * the files.
-     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -165,7 +157,7 @@ class OnlyRootTest {
         Needs.programs("setpriv", "unshare", "perl", "setfattr", "setfacl");
         String name = prefix.substring(0, 7);
         try (FuseMount _ = mount(FuseOptions.of("only-root-test"))) {
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < 2; i++) {
                 run(base.resolve(name + i), """
                     mkdir d s && touch f d/f s/f && chmod 700 d && chmod 1777 s && chown -R 1000:1000 . && chmod 755 .
                     """);
@@ -182,7 +174,7 @@ class OnlyRootTest {
 
     @Test
     void nobodyElseGetsIn() throws Exception {
-        try (FuseMount _ = mount(FuseOptions.of("only-root-test").withOnlyRoot(true));
+        try (FuseMount _ = mount(FuseOptions.of("only-root-test").withAllowOther(false));
                 Client client = new Client()) {
             String file = base.resolve("public").toString();
             assertThat(client.number("put", file, "x")).isEqualTo(1);
@@ -193,19 +185,5 @@ class OnlyRootTest {
             assertThat(client.call("get", file)).isEqualTo("'x'");
         }
         assertThat(Files.list(base)).isEmpty();
-    }
-
-    @Test
-    void onlyRootCanMountSo() throws Exception {
-        AtomicReference<Throwable> failure = new AtomicReference<>();
-        Thread user = Thread.ofPlatform().start(() -> {
-            // Of this thread alone, which the function of the C library could not do.
-            long number = System.getProperty("os.arch").equals("amd64") ? 117 : 147;
-            assertThat(CFunction.ofLong("syscall").call(number, -1, 1000, -1)).isZero();
-            failure.set(
-                    catchThrowable(() -> mount(FuseOptions.of("only-root-test").withOnlyRoot(true))));
-        });
-        user.join();
-        assertThat(failure.get()).hasMessage("only root of the machine can mount for root only");
     }
 }

@@ -148,7 +148,7 @@ class RevocationTest {
         await().until(() -> slow.waiting() == 1);
         assertThat(other.number("occupy", 400)).isZero();
         slow.open();
-        await().pollInterval(Duration.ofMillis(1)).until(() -> m.mount.waitingCount() == 0);
+        await().pollInterval(Duration.ofMillis(1)).until(() -> m.mount.waits().size() == 0);
         revoke(dir, () -> node(dir).remove("f".getBytes(StandardCharsets.US_ASCII)));
         assertThat(renewal.get(10, SECONDS)).startsWith(file + " ");
         assertThat(c.number("stat", m.path("d/f"))).isEqualTo(-2);
@@ -484,8 +484,8 @@ class RevocationTest {
         revocation.drain();
         CompletableFuture<String> waiting = start.run();
         awaitWaiters(1);
-        assertThat(m.mount.waitingCount()).isEqualTo(1);
-        assertThat(m.mount.waiting()).hasSize(1);
+        assertThat(m.mount.waits().size()).isEqualTo(1);
+        assertThat(m.mount.waits()).hasSize(1);
         within5s(() -> revocation.tellOwner(false));
         node(ino).remove("f".getBytes(StandardCharsets.US_ASCII));
         assertThat(waiting).isNotDone();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,10 +37,9 @@ class SetTimesTest {
         return map;
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void setTimesOutliveEarlierStores(boolean exclusive) throws Exception {
-        try (ArchiveMounts mounts = new ArchiveMounts(Transport.DEVICE, exclusive)) {
+    @Test
+    void setTimesOutliveEarlierStores() throws Exception {
+        try (ArchiveMounts mounts = new ArchiveMounts(Transport.DEVICE)) {
             Client client = mounts.client();
             String path = mounts.a.path("file");
             long fd = client.number("open", path, O_CREAT_RDWR, "0644");
@@ -54,10 +54,9 @@ class SetTimesTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void soDoTimesThatAnEmbeddingProgramSets(boolean exclusive) throws Exception {
-        try (ArchiveMounts mounts = new ArchiveMounts(Transport.DEVICE, exclusive)) {
+    @Test
+    void soDoTimesThatAnEmbeddingProgramSets() throws Exception {
+        try (ArchiveMounts mounts = new ArchiveMounts(Transport.DEVICE)) {
             Client client = mounts.client();
             long fd = client.number("open", mounts.a.path("file"), O_CREAT_RDWR, "0644");
             stored(client, fd);

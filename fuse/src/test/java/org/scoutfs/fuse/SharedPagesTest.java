@@ -23,7 +23,7 @@ import org.scoutfs.vfs.SimpleCredentials;
  */
 @Timeout(value = 30, unit = SECONDS)
 @ParameterizedClass
-@CsvSource({"DEVICE, false", "IO_URING, false", "IO_URING, true"})
+@CsvSource({"DEVICE", "IO_URING"})
 @Tag("slow")
 class SharedPagesTest {
     private static final int O_WRONLY = 1;
@@ -34,9 +34,6 @@ class SharedPagesTest {
     @Parameter(0)
     Transport transport;
 
-    @Parameter(1)
-    boolean exclusive;
-
     private Mounted m;
     private Client storing;
     private Client writing;
@@ -45,8 +42,7 @@ class SharedPagesTest {
 
     @BeforeEach
     void mount() throws Exception {
-        m = Mounted.unaskedIfExclusive(
-                FuseOptions.of("memory").withTransport(transport).withCalm(0).withExclusive(exclusive));
+        m = new Mounted(FuseOptions.of("memory").withTransport(transport).withCalm(0));
         storing = m.client();
         writing = m.client();
         assertThat(storing.number("put", m.path("f"), "0123456789")).isEqualTo(10);
@@ -88,7 +84,7 @@ class SharedPagesTest {
         CompletableFuture<String> write = writing.later("pwrite", fd, 1, "w");
         await().until(() -> slow.waiting() == 1);
         CompletableFuture<String> store = storing.later("poke", map, 3, (int) 'm');
-        await().until(() -> store.isDone() || m.mount.waitingCount() == 2);
+        await().until(() -> store.isDone() || m.mount.waits().size() == 2);
         slow.open();
         assertThat(write.get(5, SECONDS)).isEqualTo("1");
         assertThat(store.get(5, SECONDS)).isEqualTo("0");

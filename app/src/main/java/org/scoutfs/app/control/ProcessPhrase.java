@@ -8,7 +8,7 @@ public final class ProcessPhrase {
 
     private ProcessPhrase() {}
 
-    /** Returns the phrase with a space before it. Daemons of earlier releases use the same form. */
+    /** Returns the phrase with a space before it. */
     public static String of(String program, long pid) {
         return " by " + program + " (process " + pid + ")";
     }

@@ -19,8 +19,8 @@ import org.scoutfs.libc.OpenFlags;
 /**
  * The directory on which a control tree is mounted. Its daemon keeps it locked as long as it lives. Whoever is in
  * another mount namespace finds an empty directory there, and in another pid namespace no process of that number; but
- * the lock says the same everywhere. The sticky bit marks directories that are locked: daemons of earlier releases do
- * not do so, and theirs are left alone.
+ * the lock says the same everywhere. The sticky bit marks directories that are locked: one without it is still being
+ * made, and is left alone.
  */
 final class RunDirectory implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RunDirectory.class.getName());

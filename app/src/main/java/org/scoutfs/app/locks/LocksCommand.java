@@ -146,8 +146,7 @@ public final class LocksCommand extends ListingCommand {
                     failure
                             + (mount.get("state").equals("mounting")
                                     ? ": it is being mounted"
-                                    : ": its daemon is of an earlier release, so its locks are local; 'lslocks' shows"
-                                            + " them"));
+                                    : ": its daemon does not answer"));
         }
         Path file = MountFacts.RUN.resolve(mount.ident()).resolve(ClusterLocks.FILE);
         ClusterLocks list = inTime(failure, () -> ClusterLocks.parse(NameText.decode(Files.readAllBytes(file))));

@@ -45,12 +45,9 @@ final class DeviceTurn implements AutoCloseable {
         }
     }
 
-    /** A user who can read the file can lock it, and so keep root from mounting. Earlier releases made it readable. */
+    /** A user who can read the file can lock it, and so keep root from mounting. */
     static FileChannel openPrivate(Path file) throws IOException {
         Set<PosixFilePermission> owner = PosixFilePermissions.fromString("rw-------");
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            Files.setPosixFilePermissions(file, owner);
-        }
         return FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),

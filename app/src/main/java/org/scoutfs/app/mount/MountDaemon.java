@@ -303,11 +303,9 @@ final class MountDaemon {
                 .withCacheMode(CacheMode.valueOf(options.kernelCache().toUpperCase(Locale.ROOT)))
                 .withTransport(Transport.valueOf(options.transport().toUpperCase(Locale.ROOT)))
                 .withAcl(options.acl())
-                .withAllowOther(FuseAccess.othersMayAccess())
+                .withAllowOther(!options.onlyRoot() && FuseAccess.othersMayAccess())
                 .withMountFlags(words.flags())
-                .withLabels(words.labels())
-                .withExclusive(options.exclusive())
-                .withOnlyRoot(options.onlyRoot());
+                .withLabels(words.labels());
     }
 
     /** Each mount enlarges the reserve, so this one may have filled a volume that was writable before. */

@@ -44,7 +44,7 @@ public final class MountHelp {
                 "cluster",
                 "Whether flock and fcntl locks hold across hosts, or on this one only.",
                 false));
-        all.add(new Entry("only_root", "", "", "Let only root use this mount. Changes of names get faster.", false));
+        all.add(new Entry("only_root", "", "", "Let only root use this mount.", false));
         all.add(new Entry("norestart", "", "", "Start no new daemon if the daemon dies.", false));
         all.add(new Entry(
                 "restart_with_silent_data_loss",
@@ -52,7 +52,6 @@ public final class MountHelp {
                 "",
                 "Go on after a crash that lost changes. Programs then lose data in silence.",
                 false));
-        all.add(new Entry("close_errors", "", "", "Has no effect.", false));
         for (MountOption option : MountOption.values()) {
             if (option != MountOption.QUORUM_SLOT_NR) {
                 all.add(number(option));
@@ -60,9 +59,9 @@ public final class MountHelp {
         }
         all.add(new Entry(
                 "cache",
-                "full|leased|attributes|none",
+                "leased|attributes|none",
                 defaults.kernelCache(),
-                "What the kernel may keep in memory. Full and leased mean the same.",
+                "What the kernel may keep in memory.",
                 false));
         all.add(new Entry(
                 "networks",

@@ -20,6 +20,7 @@ import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.libc.ProcessFiles;
+import org.scoutfs.mount.MountOptions;
 
 /**
  * The daemon of a mount on this host, as {@code scoutfs restart} finds it in {@code /proc}.
@@ -116,8 +117,7 @@ record RunningDaemon(long pid, List<String> words) {
         } catch (NoSuchFileException e) {
             throw new FsException(
                     Errno.EOPNOTSUPP,
-                    "its daemon is of a release that cannot hand over, or its log says why it ends with the mount:"
-                            + " unmount and mount again",
+                    "its daemon has no ledger, and its log says why: unmount and mount again",
                     e);
         }
     }
@@ -130,8 +130,14 @@ record RunningDaemon(long pid, List<String> words) {
             environment.put(parts[0], parts[parts.length - 1]);
         }
         Path log = Files.readSymbolicLink(ProcessFiles.path(pid, "fd/2"));
+        MountWords options = MountWords.split(List.of(fromEnd(3)));
+        try {
+            MountOptions _ = MountOptions.parse(options.options());
+        } catch (FsException e) {
+            throw new FsException(e.errno(), e.getMessage() + ". Unmount, and mount again without that option", e);
+        }
         return DaemonLauncher.command(
-                MountWords.split(List.of(fromEnd(3))),
+                options,
                 NameText.path(fromEnd(2)),
                 directory(),
                 log.isAbsolute() ? log : LogPlace.NOWHERE,

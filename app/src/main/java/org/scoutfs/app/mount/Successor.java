@@ -110,9 +110,9 @@ final class Successor {
     static void run(MountDaemon daemon, PrintWriter pipe) throws FsException {
         InheritedDescriptors descriptors = InheritedDescriptors.inherit();
         Successor successor = new Successor(daemon, descriptors, Ledger.of(descriptors.ledgerFile()));
+        successor.checkConnection();
         if (successor.asked) {
             successor.checkDevice();
-            Rehearsal.run(daemon.metaPath());
             pipe.println(READY);
         }
         try (Host host = Host.system()) {
@@ -131,6 +131,19 @@ final class Successor {
 
     private String ident() {
         return Mount.ident(ledger.get(Ledger.Word.FSID), ledger.get(Ledger.Word.RID));
+    }
+
+    /** A mount that this daemon cannot serve is refused while its predecessor still serves it. */
+    private void checkConnection() throws FsException {
+        try {
+            KernelMount kernel = KernelMount.inherit(descriptors.fuse(), ledger.get(Ledger.Word.FUSE_CONNECTION));
+            if (kernel != null) {
+                FuseMount.checkInheritable(
+                        Objects.requireNonNull(kernel.entry()), ledger, daemon.options().fileLocks());
+            }
+        } catch (IOException e) {
+            throw new FsException(Errno.EIO, "the mount table cannot be read: " + Reason.of(e), e);
+        }
     }
 
     /** Its path is the same, but may lead elsewhere by now. */
@@ -290,7 +303,7 @@ final class Successor {
     private void ready() {
         daemon.ending().onSignals();
         RestartRequest.answer(
-                ledger, asked ? "" : "the new daemon has failed: " + death + "; one of the old release goes on");
+                ledger, asked ? "" : "the new daemon has failed: " + death + "; one like its predecessor goes on");
     }
 
     private void report(Host host, Mount mount, long lost) {

@@ -21,7 +21,6 @@ class ConfinedCallersIT {
     @TempDir
     private Path dir;
 
-    /** An exclusive mount is not asked when a file is opened. */
     @ParameterizedTest
     @ValueSource(strings = {"", "exclusive"})
     void ioctlsStayWithinTheCallersMounts(String options) throws Exception {

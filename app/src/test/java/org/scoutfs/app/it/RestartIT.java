@@ -36,7 +36,7 @@ class RestartIT {
     @CsvSource(delimiter = '|', textBlock = """
         on-purpose      | transport=auto
         crashes         | transport=auto
-        crashes         | transport=device,close_errors
+        crashes         | transport=device
         lossy           | restart_with_silent_data_loss
         lost-write      | transport=auto
         lost-write      | exclusive,transport=device

@@ -19,7 +19,6 @@ class MountHelpTest {
 
     @Test
     void goingOnAfterALossHasToBeAskedFor() throws FsException {
-        assertThat(MountOptions.parse("close_errors").restartsAfterLoss()).isFalse();
         assertThat(MountOptions.parse("restart_with_silent_data_loss").restartsAfterLoss())
                 .isTrue();
         assertThatThrownBy(() -> MountOptions.parse("norestart,restart_with_silent_data_loss"))

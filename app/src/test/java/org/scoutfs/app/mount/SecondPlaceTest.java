@@ -16,7 +16,7 @@ class SecondPlaceTest {
         String inEffect = "metadev_path=/dev/null,quorum_slot_nr=0,lock_idle_count=0x40,ro,nosuid";
 
         assertThat(withoutEffect(
-                        "metadev_path=/dev/../dev/null,rw,noatime,acl,lock_idle_count=64,cache=full", inEffect))
+                        "metadev_path=/dev/../dev/null,rw,noatime,acl,lock_idle_count=64,cache=leased", inEffect))
                 .isEmpty();
         assertThat(withoutEffect("quorum_slot_nr=1,noacl,meta_cache=1G,metadev_path=/dev/zero", inEffect))
                 .containsExactly("quorum_slot_nr=1", "noacl", "meta_cache=1G", "metadev_path=/dev/zero");

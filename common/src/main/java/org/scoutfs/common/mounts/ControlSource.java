@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * can say then whose directory it was.
  *
  * @param pid the daemon's, as it sees itself
- * @param mountPoint where its volume is mounted or will be; empty with daemons of earlier releases
+ * @param mountPoint where its volume is mounted or will be; empty if that path is too long for the kernel
  */
 public record ControlSource(String pid, String mountPoint) {
     /** What it begins with. */

@@ -38,7 +38,7 @@ public final class DeadMounts {
      *
      * @param run where runtime directories are
      * @param removing is told which directory goes
-     * @return the directories; an empty one if a daemon of an earlier release did not say it
+     * @return the directories; an empty one if the {@link ControlSource} does not name it
      */
     public static Map<String, String> clean(Path run, Consumer<Path> removing) {
         Map<String, String> found = new TreeMap<>();
@@ -129,8 +129,8 @@ public final class DeadMounts {
     }
 
     /**
-     * Whether the volume of a dead daemon is still in its place, and no later mount; that of an earlier release may be
-     * anywhere.
+     * Whether the volume of a dead daemon is still in its place, and no later mount; one whose place is not named may
+     * be anywhere.
      *
      * @param isDead asks what is mounted on a directory
      */

@@ -12,7 +12,7 @@ import org.scoutfs.filelock.Reach;
  *
  * @param reach a {@link Reach} in lower case
  * @param local whether the mount keeps its locks to itself
- * @param device of the mount, as mount tables have it; empty if the daemon does not say
+ * @param device of the mount, as mount tables have it
  */
 public record LockReach(String mountPoint, String reach, boolean local, String device) implements Row {
     public static final String FILE = "file_locks";
@@ -33,7 +33,7 @@ public record LockReach(String mountPoint, String reach, boolean local, String d
 
     /** Whether locks do not hold against some mounts, and the administrator has not chosen that for this one. */
     public boolean missesMounts() {
-        return reach.equals("some") || needsNewMount();
+        return reach.equals("some");
     }
 
     /** Whether its locks can hold across hosts only after it is unmounted and mounted again. */
@@ -48,7 +48,6 @@ public record LockReach(String mountPoint, String reach, boolean local, String d
             case "all" -> local ? "" : "locks on files hold on all hosts, locks on directories on one host only";
             case "some" -> "locks on files do not hold against all mounts, locks on directories hold on one host only";
             case "local" -> "file locks hold on this host only";
-            case "kernel" -> "file locks hold on this host only until it unmounts and mounts again";
             case "old_leader" -> "file locks are refused: the kernel module or an earlier release leads";
             default -> "";
         };

@@ -140,7 +140,7 @@ public final class MountReader {
         return found;
     }
 
-    /** Daemons of earlier releases lack some of these files, which says nothing of their devices. */
+    /** A daemon that is still mounting lacks these files, which says nothing of its devices. */
     private static MountFiles fromDevice(Path directory, String file) {
         MountFiles read = MountFiles.read(directory, List.of(file));
         return read.has(file) || !Files.exists(directory.resolve(file)) ? read : UNREADABLE;

@@ -45,7 +45,7 @@ public record Stall(Kind kind, long nanos, String operation, String cause, Strin
                 .formatted(kind.word(), nanos, word(operation), word(cause), word(host), text.replace('\n', ' '));
     }
 
-    /** Those of a mount; none of a daemon of an earlier release. */
+    /** Those of a mount. */
     public static List<Stall> of(MountFacts mount) {
         List<Stall> stalls = new ArrayList<>();
         for (Kind kind : Kind.values()) {

@@ -106,8 +106,7 @@ public final class FileSizes {
 
     /** This mount has changed a file, and the kernel does not learn its size from that. */
     public void changed(long ino) {
-        // Where the kernel opens files without asking, any of them may be mapped.
-        KernelSize file = files.opensUnasked() ? new KernelSize() : files.size(ino);
+        KernelSize file = files.size(ino);
         if (file == null) {
             return;
         }

@@ -68,7 +68,7 @@ public final class MappedPages {
     void awaitWrittenBack(long[] dropped, long firstIno, long lastIno) {
         if (vfs.takesStores(firstIno)) {
             awaitCopies(LongStream.of(dropped)
-                    .mapToObj(files::mapped)
+                    .mapToObj(files.writable::get)
                     .filter(file -> file != null && file.isMappedWritable())
                     .toList());
             files.deferred.awaitWritten(firstIno, lastIno);
@@ -93,7 +93,7 @@ public final class MappedPages {
      * @return whether the kernel had to be asked
      */
     public boolean settle(long ino, long start, long end) {
-        WritableFile file = files.mapped(ino);
+        WritableFile file = files.writable.get(ino);
         if (file == null || start >= end || !file.isMappedWritable() || !file.mayBeKept(start, end)) {
             return false;
         }
@@ -103,7 +103,7 @@ public final class MappedPages {
 
     /** Times of a file are about to be set. What was stored before comes back now: later it would move them. */
     public void settleTimes(long ino) {
-        WritableFile file = files.mapped(ino);
+        WritableFile file = files.writable.get(ino);
         if (file != null && settle(ino, 0, Long.MAX_VALUE)) {
             file.setsTimes();
         }
@@ -111,7 +111,7 @@ public final class MappedPages {
 
     /** As {@link CacheOwner#withhold}. */
     CacheOwner.Withheld withhold(long ino) {
-        WritableFile file = files.mapped(ino);
+        WritableFile file = files.writable.get(ino);
         if (file == null || !file.isMappedWritable()) {
             return CacheOwner.Withheld.NONE;
         }
@@ -136,18 +136,6 @@ public final class MappedPages {
     }
 
     /**
-     * Drops the page with this byte for a request that may have locked it: then it is not filled yet, and nothing can
-     * be stored in it.
-     */
-    public void dropLast(long ino, long offset, boolean mayBeLocked) {
-        if (!notifier.isClosed()) {
-            CallerThread.beforeBlocking();
-            pages.dropUnlocked(ino, offset, mayBeLocked);
-            files.deferred.awaitWritten(ino, ino);
-        }
-    }
-
-    /**
      * A truncation is about to make this byte the first behind the end. The kernel zeroes the rest of its page, also
      * under a program that is copying from it; but not a page that has left the cache.
      */
@@ -157,9 +145,9 @@ public final class MappedPages {
             return;
         }
         CallerThread.beforeBlocking();
-        if (files.opensUnasked() || files.writable.isMappedWritable(ino)) {
+        if (files.writable.isMappedWritable(ino)) {
             // A dirty page stays locked until the truncation is answered.
-            pages.dropUnlocked(ino, offset, true);
+            pages.dropUnlocked(ino, offset);
         } else {
             pages.drop(ino, offset, offset + 1);
         }

@@ -39,8 +39,6 @@ final class PageDropper {
      */
     private static final long LOCKED_NANOS = 100_000_000;
 
-    private static final long UNLOCKED_NANOS = 2_000_000_000;
-
     private static final long PAGE = Platform.pageBytes();
 
     private static final Range WHOLE = new Range(0, Long.MAX_VALUE);
@@ -83,13 +81,11 @@ final class PageDropper {
 
     /**
      * The page with this byte, unless it is locked: then nothing can be stored in it.
-     *
-     * @param mayBeLocked by the current request, which is answered after this
      */
-    void dropUnlocked(long ino, long offset, boolean mayBeLocked) {
+    void dropUnlocked(long ino, long offset) {
         submit(ino, List.of(pages(offset, offset + 1)))
                 .getFirst()
-                .await(clock, mayBeLocked ? LOCKED_NANOS : UNLOCKED_NANOS);
+                .await(clock, LOCKED_NANOS);
     }
 
     /** Whole files, as long as nothing is in the way. @return the first one that needs more care */

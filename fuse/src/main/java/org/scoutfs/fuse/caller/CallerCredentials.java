@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.libc.ProcessFiles;
@@ -27,13 +26,9 @@ public final class CallerCredentials implements Credentials {
     private boolean loaded;
     private int[] groups = new int[0];
     private long effective;
-    private boolean checked;
 
     /** The last thread that was found not to be one of the kernel's NFS server. */
     private int otherThread;
-
-    /** Only where the kernel leaves callers unchecked. */
-    private @Nullable RootRights rootRights;
 
     public CallerCredentials(ProcessFiles files) {
         this.files = files;
@@ -46,20 +41,6 @@ public final class CallerCredentials implements Credentials {
         umask = 0;
         supplementaryGroup = -1;
         loaded = false;
-        checked = true;
-    }
-
-    /**
-     * The kernel has let the caller in, but has not looked at permissions. That is the same unless it is a process of
-     * root without all rights, or works for another user.
-     *
-     * @param nanos the time now
-     */
-    public void unchecked(long nanos) {
-        if (rootRights == null) {
-            rootRights = new RootRights();
-        }
-        checked = rootRights.hasAll(uid, pid, nanos);
     }
 
     public void creating(int newUmask, int group) {
@@ -117,11 +98,6 @@ public final class CallerCredentials implements Credentials {
 
     @Override
     public boolean alreadyChecked() {
-        return checked;
-    }
-
-    @Override
-    public boolean comesThroughCaches() {
         return true;
     }
 

@@ -41,11 +41,9 @@ public final class DeferredWriteback {
 
     /**
      * The bytes are never compared.
-     *
-     * @param own the file was opened for this store
      */
     @SuppressWarnings("ArrayRecordComponent")
-    private record Store(OpenFile file, boolean own, long offset, byte[] bytes) {}
+    private record Store(OpenFile file, long offset, byte[] bytes) {}
 
     /** Is informed with the lock of the stores held, so it must not wait. */
     public interface Observer {
@@ -113,12 +111,8 @@ public final class DeferredWriteback {
      * Takes over what the kernel writes back, by a handle that is open until {@link #await} says that it is written.
      */
     public void take(Handle handle, long offset, MemorySegment data) {
-        take(handle.file, false, offset, data);
-    }
-
-    /** @param own the file is released when its store is written */
-    public void take(OpenFile file, boolean own, long offset, MemorySegment data) {
-        Store store = new Store(file, own, offset, data.toArray(ValueLayout.JAVA_BYTE));
+        OpenFile file = handle.file;
+        Store store = new Store(file, offset, data.toArray(ValueLayout.JAVA_BYTE));
         bytes.addAndGet(store.bytes.length);
         ArrayDeque<Store> started = null;
         lock.lock();
@@ -157,9 +151,6 @@ public final class DeferredWriteback {
         try {
             while (store != null) {
                 FsException failure = tryToWrite(store);
-                if (store.own) {
-                    vfs.release(store.file);
-                }
                 store = next(store.file.ino(), stores, failure);
             }
         } finally {

@@ -14,8 +14,6 @@ import org.scoutfs.error.FsException;
  * readers that open files do not meet.
  */
 public final class Handles {
-    /** Stands for no open file: where the kernel opens files without asking. */
-    public static final long NONE = 0;
 
     private static final int PARTS = 16;
     private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(Handle[].class);

@@ -11,14 +11,13 @@ import org.scoutfs.host.Host;
 import org.scoutfs.vfs.Vfs;
 
 /**
- * The files that programs have open, where the kernel asks for each that it opens and names it in its requests.
- * {@code exclusive.ExclusiveFiles} overrides what is different where it does not. Safe for all threads.
+ * The files that programs have open. Safe for all threads.
  */
-public class OpenFiles {
+public final class OpenFiles {
     public final Handles handles = new Handles();
     public final WritableFiles writable = new WritableFiles();
     public final DeferredWriteback deferred;
-    protected final Vfs vfs;
+    private final Vfs vfs;
 
     /** The files that are open for reading, by inode number. Only those can be mapped. */
     private final Map<Long, KernelSize> sizes = new ConcurrentHashMap<>();
@@ -28,13 +27,8 @@ public class OpenFiles {
         this.deferred = new DeferredWriteback(vfs, host.clock(), host.threads());
     }
 
-    /** Whether the kernel opens files without asking: then any file may be open for writing, and mapped. */
-    public boolean opensUnasked() {
-        return false;
-    }
-
     /** Counts a handle that {@link #release(Handle)} will end. */
-    public final Handle opened(Handle handle) {
+    public Handle opened(Handle handle) {
         if (handle.canMap()) {
             sizes.compute(handle.ino(), (_, known) -> {
                 KernelSize file = known == null ? new KernelSize() : known;
@@ -46,12 +40,12 @@ public class OpenFiles {
     }
 
     /** Returns null unless the file is open for reading. */
-    public final @Nullable KernelSize size(long ino) {
+    public @Nullable KernelSize size(long ino) {
         return sizes.get(ino);
     }
 
     /** Returns a bit for each inode of a lock group, which is set if it is open for reading. */
-    public final long[] readWithin(long group) {
+    public long[] readWithin(long group) {
         long[] bits = new long[OpenInoMap.WORDS];
         for (int i = 0; i < OpenInoMap.GROUP_INODES && !sizes.isEmpty(); i++) {
             if (sizes.containsKey(group * OpenInoMap.GROUP_INODES + i)) {
@@ -66,25 +60,6 @@ public class OpenFiles {
         long fh = handles.add(handle, x.index());
         x.givesHandle(fh);
         return fh;
-    }
-
-    /**
-     * The open file that a request names.
-     *
-     * @param flags of open(2), if one has to be opened for the request
-     */
-    public Handle of(Exchange x, long fh, int flags) throws FsException {
-        return handles.get(fh);
-    }
-
-    /** Where a change of a file comes together with its mappings; null if it is not open for writing. */
-    public @Nullable WritableFile changing(long ino) {
-        return writable.get(ino);
-    }
-
-    /** A file that programs may have stored into through mappings; null if none can. */
-    public @Nullable WritableFile mapped(long ino) {
-        return writable.get(ino);
     }
 
     /** Whether the file may have another size than the kernel knows, by writes of its own. */
@@ -103,7 +78,7 @@ public class OpenFiles {
         release(handles.remove(fh));
     }
 
-    public final void release(Handle handle) {
+    public void release(Handle handle) {
         if (handle.canMap()) {
             sizes.computeIfPresent(handle.ino(), (_, file) -> --file.handles == 0 ? null : file);
         }
@@ -118,7 +93,7 @@ public class OpenFiles {
     }
 
     /** The kernel has gone: the file system gets back all that was open. */
-    public final void releaseAll() {
+    public void releaseAll() {
         deferred.awaitWritten(0, -1);
         handles.drain(this::release);
     }

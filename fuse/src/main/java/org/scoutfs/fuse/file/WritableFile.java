@@ -9,7 +9,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.host.CallerThread;
 import org.scoutfs.host.WaitCause;
-import org.scoutfs.libc.Platform;
 
 /**
  * A file that is open for writing here. Its contents change in two ways which the kernel does not bring together: by
@@ -43,7 +42,6 @@ import org.scoutfs.libc.Platform;
  * file, so fills that overlap wait for them as well (rule R5 of spec/fuse/coherence.md#rules-for-replies).
  */
 public final class WritableFile {
-    private static final long PAGE = Platform.pageBytes();
 
     public final long ino;
 
@@ -72,9 +70,9 @@ public final class WritableFile {
     @GuardedBy("this")
     private final PageSet kept = new PageSet();
 
-    /** Below this offset it may have any from before. */
+    /** Whether it may have any from before. */
     @GuardedBy("this")
-    private long keptBefore;
+    private boolean keptBefore;
 
     @GuardedBy("this")
     private final NewerBytes newer = new NewerBytes();
@@ -92,7 +90,7 @@ public final class WritableFile {
     /** @param keptBefore the kernel may have pages of it that were filled before */
     WritableFile(long ino, boolean keptBefore) {
         this.ino = ino;
-        this.keptBefore = keptBefore ? Long.MAX_VALUE : 0;
+        this.keptBefore = keptBefore;
     }
 
     /** Bytes {@code start}, included, to {@code end}, not; {@link Long#MAX_VALUE} is the end of any file. */
@@ -142,37 +140,27 @@ public final class WritableFile {
 
     /** Whether the kernel may have any pages. */
     public synchronized boolean mayBeKept() {
-        return keptBefore != 0 || !kept.isEmpty();
+        return keptBefore || !kept.isEmpty();
     }
 
     /** Whether it may have pages of the range. */
     public synchronized boolean mayBeKept(long start, long end) {
-        return start < keptBefore || kept.touches(start, end);
+        return keptBefore || kept.touches(start, end);
     }
 
     /** Whether it may have any from before the file was opened. */
     public synchronized boolean isKeptBefore() {
-        return keptBefore != 0;
+        return keptBefore;
     }
 
     /** Those are gone. */
     public synchronized void droppedBefore() {
-        keptBefore = 0;
+        keptBefore = false;
     }
 
     /** The kernel makes pages of the range by itself: they hold what is newest. */
     public synchronized void kept(long start, long end) {
         kept.add(start, end);
-        newer.remove(start, end);
-    }
-
-    /**
-     * The same of a write through the kernel's pages: one that it does not cover is of no use if it was not there
-     * before.
-     */
-    public synchronized void written(long start, long end) {
-        long first = (start + PAGE - 1) / PAGE * PAGE;
-        kept.add(first, Math.max(first, end / PAGE * PAGE));
         newer.remove(start, end);
     }
 
@@ -193,12 +181,6 @@ public final class WritableFile {
      */
     public synchronized boolean isFromBeforeTimes(Range store) {
         return timesSet && !mayBeKept(store.start, store.end);
-    }
-
-    /** It has none from the page with this byte on. */
-    public synchronized void droppedFrom(long start) {
-        keptBefore = Math.min(keptBefore, start / PAGE * PAGE);
-        kept.remove(start, Long.MAX_VALUE);
     }
 
     /**

@@ -37,7 +37,7 @@ final class BulkIoctls {
             if (e.errno() != Errno.EOPNOTSUPP
                     || !order.commits()
                     || !c.isAdministrator()
-                    || !c.descriptors().hasWritable(c.ino(), false)) {
+                    || !c.descriptors().hasWritable(c.ino())) {
                 throw e;
             }
         }

@@ -29,10 +29,8 @@ public interface CallerDescriptors {
     /**
      * Whether the caller has this inode open through a place that is not read-only, for ioctls that do not name their
      * own descriptor. True if its descriptors cannot be seen.
-     *
-     * @param forWriting only descriptors count that are open for writing
      */
-    default boolean hasWritable(long ino, boolean forWriting) {
+    default boolean hasWritable(long ino) {
         return true;
     }
 }

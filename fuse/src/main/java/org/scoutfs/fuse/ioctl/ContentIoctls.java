@@ -93,7 +93,7 @@ final class ContentIoctls {
         long ino = c.descriptors().ino(descriptor);
         if (!c.isAdministrator()) {
             c.descriptors().checkWritable(descriptor, ino);
-            if (!c.file().writable() && !c.descriptors().hasWritable(c.ino(), false)) {
+            if (!c.file().writable() && !c.descriptors().hasWritable(c.ino())) {
                 throw new FsException(Errno.EROFS);
             }
         }

@@ -99,9 +99,6 @@ public final class KernelMount implements Kernel {
      */
     public static KernelMount mount(Path directory, MountRequest request) throws IOException {
         String target = NameText.of(directory);
-        if (request.onlyRoot() && !isRealRoot()) {
-            throw new IOException("only root of the machine can mount for root only");
-        }
         if (request.viaHelper() || MountCalls.geteuid() != 0) {
             return new KernelMount(mountViaHelper(target, request), target, true, false);
         }
@@ -292,17 +289,15 @@ public final class KernelMount implements Kernel {
     /** @param type of the kernel's two */
     private static int mount(int fd, String target, String type, MountRequest request) {
         String data = "fd=" + fd + ",rootmode=40000,user_id=" + MountCalls.geteuid() + ",group_id="
-                + (request.onlyRoot() ? 0 : MountCalls.getegid()) + users(request)
+                + (MountCalls.geteuid() == 0 && !request.allowOther() ? 0 : MountCalls.getegid())
+                + users(request)
                 + (type.equals(BLOCK_DEVICE_TYPE) ? ",blksize=4096" : "")
                 + (request.labels().isEmpty() || !Files.exists(SELINUX) ? "" : "," + request.labels());
         return MountCalls.mount(request.source(), target, type + "." + SUBTYPE, request.flags(), data);
     }
 
-    /** Without either word the kernel lets in only who has that user and that group, and checks nothing of them. */
+    /** Without {@code allow_other} the kernel lets in only processes with the user and the group of the mount. */
     private static String users(MountRequest request) {
-        if (request.onlyRoot()) {
-            return "";
-        }
         return ",default_permissions" + (request.allowOther() ? ",allow_other" : "");
     }
 

@@ -94,11 +94,6 @@ final class AttributeOperations {
         return session.grants.attributes(x, changed);
     }
 
-    int access(Exchange x) throws FsException {
-        session.vfs.access(x.caller(), x.ino(), x.request().int32(0));
-        return 0;
-    }
-
     int statfs(Exchange x) throws FsException {
         return x.reply().statfs(session.vfs.statfs());
     }
@@ -143,18 +138,7 @@ final class AttributeOperations {
         byte[] value = r.bytes(nameAt + name.length + 1, r.int32(SetxattrIn.BYTES));
         boolean killSgid = extended && (r.int32(SetxattrIn.SETXATTR_FLAGS) & SetxattrIn.ACL_KILL_SGID) != 0;
         session.vfs.setxattr(x.caller(), x.ino(), name, value, r.int32(SetxattrIn.FLAGS), killSgid);
-        changedXattr(x, name);
         return 0;
-    }
-
-    /**
-     * A list gives its file another mode. A kernel that does not apply lists takes them for any attribute, and goes on
-     * with the mode that it knows.
-     */
-    private void changedXattr(Exchange x, byte[] name) {
-        if (isAcl(name) && !session.terms.has(InitFlag.POSIX_ACL)) {
-            cache.changed(x.ino(), false);
-        }
     }
 
     int getxattr(Exchange x) throws FsException {
@@ -202,7 +186,6 @@ final class AttributeOperations {
     int removexattr(Exchange x) throws FsException {
         byte[] name = x.request().name(0);
         session.vfs.removexattr(x.caller(), x.ino(), name);
-        changedXattr(x, name);
         return 0;
     }
 

@@ -1,7 +1,6 @@
 package org.scoutfs.fuse.operation;
 
 import java.lang.foreign.MemorySegment;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.AttributeChanges;
@@ -60,7 +59,7 @@ final class DirectIoCoherence {
             boolean killSuidgid,
             boolean direct)
             throws FsException {
-        WritableFile writable = writable(handle);
+        WritableFile writable = handle.writable;
         if (writable == null) {
             return session.vfs.writeBeforeSync(file, offset, data, killSuidgid);
         }
@@ -110,7 +109,7 @@ final class DirectIoCoherence {
     }
 
     void fallocate(Handle handle, int mode, long offset, long length, boolean killSuidgid) throws FsException {
-        WritableFile writable = writable(handle);
+        WritableFile writable = handle.writable;
         boolean grows = (mode & Vfs.FALLOC_KEEP_SIZE) == 0;
         if (writable == null || !grows || !writable.isMappedWritable() || !writable.mayBeKept()) {
             session.vfs.fallocate(handle.file, mode, offset, length, killSuidgid);
@@ -133,7 +132,7 @@ final class DirectIoCoherence {
      * but it drops all pages afterwards. What it writes back then is cut off at the end that the file has now.
      */
     Attributes resize(Credentials who, long ino, AttributeChanges changes, long newSize) throws FsException {
-        WritableFile writable = session.files.changing(ino);
+        WritableFile writable = session.files.writable.get(ino);
         if (writable != null && writable.isMappedWritable() && writable.mayBeKept()) {
             long size = session.vfs.getattr(ino).size();
             if (newSize > size && size % PAGE != 0) {
@@ -184,12 +183,6 @@ final class DirectIoCoherence {
             }
             throw e;
         }
-    }
-
-    private @Nullable WritableFile writable(Handle handle) {
-        return handle.writable == null && session.files.opensUnasked()
-                ? session.files.changing(handle.ino())
-                : handle.writable;
     }
 
     private static long end(long start, long bytes) {

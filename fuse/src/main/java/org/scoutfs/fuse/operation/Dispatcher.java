@@ -8,14 +8,11 @@ import org.scoutfs.device.DeviceNumber;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
-import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.caller.CallerKind;
 import org.scoutfs.fuse.mount.ConnectionLimits;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.Opcode;
-import org.scoutfs.fuse.protocol.Request;
 import org.scoutfs.fuse.protocol.RequestKind;
-import org.scoutfs.fuse.protocol.Wire.SetattrIn;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.fuse.transport.InFlight;
 import org.scoutfs.fuse.transport.Parked;
@@ -234,9 +231,6 @@ public final class Dispatcher implements RequestHandler {
             if (row.kind().has(RequestKind.Trait.AFTER_STORES)) {
                 session.files.deferred.await(x.ino());
             }
-            if (session.terms.onlyRoot() && isChecked(x.request(), row.kind())) {
-                x.caller().unchecked(clock.nanoTime());
-            }
             return row.handler().execute(x);
         } catch (ParkedWork e) {
             return Exchange.PARKED;
@@ -260,17 +254,7 @@ public final class Dispatcher implements RequestHandler {
             return EIO;
         } finally {
             parked.executed(x);
-            OpenFile borrowed = x.takeBorrowed();
-            if (borrowed != null) {
-                session.vfs.release(borrowed);
-            }
         }
-    }
-
-    /** Whether a kernel that checks permissions does so before this request. */
-    private static boolean isChecked(Request r, RequestKind kind) throws MalformedRequestException {
-        return kind.has(RequestKind.Trait.CHECKED)
-                && (kind.opcode() != Opcode.SETATTR || (r.int32(SetattrIn.VALID) & SetattrIn.VALID_FH) == 0);
     }
 
     private void answer(Exchange x, int result) {

@@ -1,13 +1,8 @@
 package org.scoutfs.fuse.operation;
 
 import java.lang.foreign.MemorySegment;
-import org.scoutfs.bulk.CallerChecks;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fs.Capability;
-import org.scoutfs.fs.Modes;
-import org.scoutfs.fs.OpenFile;
-import org.scoutfs.fuse.file.Handles;
 import org.scoutfs.fuse.ioctl.CallerDescriptors;
 import org.scoutfs.fuse.ioctl.IoctlCall;
 import org.scoutfs.fuse.ioctl.IoctlCommand;
@@ -22,8 +17,6 @@ import org.scoutfs.fuse.transport.Exchange;
  * command is ENOTTY.
  */
 final class IoctlOperations {
-    /** Of access(2). */
-    private static final int W_OK = 2;
 
     private final Session session;
     private final String device;
@@ -51,7 +44,7 @@ final class IoctlOperations {
         IoctlCall call = new IoctlCall(
                 session.vfs,
                 x.caller(),
-                file(x, command, descriptors),
+                session.files.handles.get(r.int64(IoctlIn.FH)).file,
                 MemorySegment.ofArray(argument),
                 r.int64(IoctlIn.ARG),
                 new ProcessMemory(session, r.pid()),
@@ -66,28 +59,5 @@ final class IoctlOperations {
         x.reply().put64(IoctlOut.IOVECS, 0);
         MemorySegment.copy(reply, 0, x.reply().body(), IoctlOut.SIZE, reply.byteSize());
         return IoctlOut.SIZE + (int) reply.byteSize();
-    }
-
-    /**
-     * Where the kernel opens files without asking the request does not say what the caller's is open for. It counts as
-     * writable if the caller may write the file and has it open for writing, which a read-only bind mount prevents.
-     */
-    private OpenFile file(Exchange x, IoctlCommand command, CallerDescriptors descriptors) throws FsException {
-        long fh = x.request().int64(IoctlIn.FH);
-        boolean writable = fh == Handles.NONE
-                && !command.changesNothing()
-                && mayWrite(x)
-                && (x.caller().capable(Capability.SYS_ADMIN) || descriptors.hasWritable(x.ino(), true));
-        int flags = writable ? Modes.O_RDWR : 0;
-        return session.files.of(x, fh, flags).file;
-    }
-
-    private boolean mayWrite(Exchange x) {
-        try {
-            session.vfs.access(new CallerChecks(x.caller()), x.ino(), W_OK);
-            return true;
-        } catch (FsException e) {
-            return false;
-        }
     }
 }

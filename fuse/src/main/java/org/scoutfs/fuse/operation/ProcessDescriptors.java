@@ -10,7 +10,6 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.ioctl.CallerDescriptors;
 import org.scoutfs.fuse.mount.MountFlag;
 import org.scoutfs.fuse.mount.MountTable;
@@ -103,10 +102,10 @@ final class ProcessDescriptors implements CallerDescriptors {
     }
 
     @Override
-    public boolean hasWritable(long ino, boolean forWriting) {
+    public boolean hasWritable(long ino) {
         try (DirectoryStream<Path> open = Files.newDirectoryStream(ProcessFiles.path(tid, "fdinfo"))) {
             for (Path file : open) {
-                if (isWritable(Integer.parseInt(file.getFileName().toString()), ino, forWriting)) {
+                if (isWritable(Integer.parseInt(file.getFileName().toString()), ino)) {
                     return true;
                 }
             }
@@ -117,10 +116,10 @@ final class ProcessDescriptors implements CallerDescriptors {
         }
     }
 
-    private boolean isWritable(int descriptor, long ino, boolean forWriting) {
+    private boolean isWritable(int descriptor, long ino) {
         try {
             Shown shown = read(descriptor);
-            return shown.mayBe(ino) && (!forWriting || Modes.isWritable(shown.flags)) && isOnWritablePlace(shown);
+            return shown.mayBe(ino) && isOnWritablePlace(shown);
         } catch (FsException e) {
             // closed meanwhile
             return false;

@@ -30,7 +30,7 @@ final class ReadOperations {
 
     int read(Exchange x) throws FsException {
         Request r = x.request();
-        Handle handle = session.files.of(x, r.int64(ReadIn.FH), 0);
+        Handle handle = session.files.handles.get(r.int64(ReadIn.FH));
         long offset = r.int64(ReadIn.OFFSET);
         int size = r.int32(ReadIn.BYTES);
         MemorySegment room = x.reply().body();
@@ -42,7 +42,7 @@ final class ReadOperations {
         handle.keepAccessTime((r.int32(ReadIn.FLAGS) & Modes.O_NOATIME) != 0);
         // What a read(2) past the page cache asks for names the owner of its locks; what fills a page does not, even
         // if it is a page of a mapping of such a handle.
-        boolean direct = (handle.direct || x.isBorrowed(handle.file) || (r.int32(ReadIn.FLAGS) & Modes.O_DIRECT) != 0)
+        boolean direct = (handle.direct || (r.int32(ReadIn.FLAGS) & Modes.O_DIRECT) != 0)
                 && (r.int32(ReadIn.READ_FLAGS) & ReadIn.LOCKOWNER) != 0;
         if (!direct) {
             x.inFlight().bytes(InFlight.Kind.BUFFERED_READ, offset, offset + size);
@@ -67,7 +67,7 @@ final class ReadOperations {
         for (; ; ) {
             int generation = session.files.writable.generation(ino);
             WritableFile writable = session.files.writable.get(ino);
-            boolean mappedWritable = writable == null ? session.files.opensUnasked() : writable.isMappedWritable();
+            boolean mappedWritable = writable != null && writable.isMappedWritable();
             x.overtaken(0);
             if (writable != null) {
                 writable.fill(offset, offset + dst.byteSize());
@@ -122,7 +122,7 @@ final class ReadOperations {
 
     int lseek(Exchange x) throws FsException {
         Request r = x.request();
-        Handle handle = session.files.of(x, r.int64(LseekIn.FH), 0);
+        Handle handle = session.files.handles.get(r.int64(LseekIn.FH));
         int whence = r.int32(LseekIn.WHENCE);
         if (whence != Vfs.SEEK_DATA && whence != Vfs.SEEK_HOLE) {
             throw new FsException(Errno.EINVAL);

@@ -9,7 +9,6 @@ import static org.scoutfs.fuse.protocol.RequestKind.Mutex.EXCLUSIVE;
 import static org.scoutfs.fuse.protocol.RequestKind.Mutex.FREE;
 import static org.scoutfs.fuse.protocol.RequestKind.Mutex.SHARED;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.AFTER_STORES;
-import static org.scoutfs.fuse.protocol.RequestKind.Trait.CHECKED;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.FORGETS;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.LISTS;
 import static org.scoutfs.fuse.protocol.RequestKind.Trait.NO_CALLER;
@@ -61,42 +60,40 @@ final class RequestTable {
         var writes = new WriteOperations(session, directIo);
         var ioctls = new IoctlOperations(session, device);
         var connection = new ConnectionOperations(session, lifecycle);
-        boolean unasked = session.files.opensUnasked();
 
-        row(Opcode.LOOKUP, names::lookup, SHARED, READS, BY_KERNEL, CHECKED, ON_THE_WAY);
+        row(Opcode.LOOKUP, names::lookup, SHARED, READS, BY_KERNEL, ON_THE_WAY);
         row(Opcode.READLINK, names::readlink, FREE, READS, NEVER, ON_THE_WAY);
-        row(Opcode.SYMLINK, names::symlink, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
+        row(Opcode.SYMLINK, names::symlink, EXCLUSIVE, CHANGES, BY_KERNEL);
         // bind(2) makes its socket once.
-        row(Opcode.MKNOD, names::mknod, EXCLUSIVE, CHANGES, NEVER, CHECKED);
-        row(Opcode.MKDIR, names::mkdir, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
-        row(Opcode.UNLINK, names::unlink, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
-        row(Opcode.RMDIR, names::rmdir, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
-        row(Opcode.RENAME, names::rename, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
-        row(Opcode.RENAME2, names::rename2, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
-        row(Opcode.LINK, names::link, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
+        row(Opcode.MKNOD, names::mknod, EXCLUSIVE, CHANGES, NEVER);
+        row(Opcode.MKDIR, names::mkdir, EXCLUSIVE, CHANGES, BY_KERNEL);
+        row(Opcode.UNLINK, names::unlink, EXCLUSIVE, CHANGES, BY_KERNEL);
+        row(Opcode.RMDIR, names::rmdir, EXCLUSIVE, CHANGES, BY_KERNEL);
+        row(Opcode.RENAME, names::rename, EXCLUSIVE, CHANGES, BY_KERNEL);
+        row(Opcode.RENAME2, names::rename2, EXCLUSIVE, CHANGES, BY_KERNEL);
+        row(Opcode.LINK, names::link, EXCLUSIVE, CHANGES, BY_KERNEL);
 
         row(Opcode.GETATTR, attributes::getattr, FREE, READS, NEVER, ON_THE_WAY, REPORTS_SIZE);
         row(Opcode.STATX, attributes::statx, FREE, READS, NEVER);
-        row(Opcode.SETATTR, attributes::setattr, EXCLUSIVE, CHANGES, BY_DAEMON, CHECKED, AFTER_STORES);
-        row(Opcode.ACCESS, attributes::access, FREE, CHANGES, NEVER);
-        row(Opcode.GETXATTR, attributes::getxattr, FREE, READS, NEVER, CHECKED, ON_THE_WAY);
+        row(Opcode.SETATTR, attributes::setattr, EXCLUSIVE, CHANGES, BY_DAEMON, AFTER_STORES);
+        row(Opcode.GETXATTR, attributes::getxattr, FREE, READS, NEVER, ON_THE_WAY);
         row(Opcode.LISTXATTR, attributes::listxattr, FREE, READS, NEVER);
-        row(Opcode.SETXATTR, attributes::setxattr, EXCLUSIVE, CHANGES, NEVER, CHECKED);
-        row(Opcode.REMOVEXATTR, attributes::removexattr, EXCLUSIVE, CHANGES, NEVER, CHECKED);
+        row(Opcode.SETXATTR, attributes::setxattr, EXCLUSIVE, CHANGES, NEVER);
+        row(Opcode.REMOVEXATTR, attributes::removexattr, EXCLUSIVE, CHANGES, NEVER);
         row(Opcode.STATFS, attributes::statfs, FREE, CHANGES, NEVER, NO_CALLER);
         row(Opcode.FSYNC, attributes::fsync, FREE, CHANGES, NEVER, AFTER_STORES);
         row(Opcode.FSYNCDIR, attributes::fsyncdir, EXCLUSIVE, CHANGES, NEVER);
         row(Opcode.SYNCFS, attributes::syncfs, FREE, CHANGES, NEVER, NO_CALLER);
 
-        row(Opcode.OPENDIR, directories::opendir, FREE, CHANGES, NEVER, CHECKED);
+        row(Opcode.OPENDIR, directories::opendir, FREE, CHANGES, NEVER);
         row(Opcode.READDIR, directories::readdir, SHARED, READS, NEVER, LISTS);
         row(Opcode.READDIRPLUS, directories::readdirplus, SHARED, READS, NEVER, LISTS);
         row(Opcode.RELEASEDIR, directories::releasedir, FREE, CHANGES, NEVER, NO_CALLER, UNAWAITED);
 
-        row(Opcode.OPEN, unasked ? UNWANTED : opens::open, FREE, CHANGES, BY_DAEMON, CHECKED);
-        row(Opcode.CREATE, opens::create, EXCLUSIVE, CHANGES, BY_KERNEL, CHECKED);
-        row(Opcode.TMPFILE, opens::tmpfile, FREE, CHANGES, NEVER, CHECKED);
-        row(Opcode.FLUSH, unasked ? UNWANTED : opens::flush, FREE, CHANGES, NEVER);
+        row(Opcode.OPEN, opens::open, FREE, CHANGES, BY_DAEMON);
+        row(Opcode.CREATE, opens::create, EXCLUSIVE, CHANGES, BY_KERNEL);
+        row(Opcode.TMPFILE, opens::tmpfile, FREE, CHANGES, NEVER);
+        row(Opcode.FLUSH, opens::flush, FREE, CHANGES, NEVER);
         row(Opcode.RELEASE, opens::release, FREE, CHANGES, NEVER, AFTER_STORES, NO_CALLER, UNAWAITED);
 
         row(Opcode.READ, reads::read, FREE, READS, BY_DAEMON, NO_CALLER, REPORTS_SIZE);
@@ -120,7 +117,7 @@ final class RequestTable {
         row(Opcode.NOTIFY_REPLY, connection::notifyReply, FREE, CHANGES, NEVER, NO_CALLER);
         row(Opcode.DESTROY, connection::destroy, FREE, CHANGES, NEVER, NO_CALLER);
 
-        // BMAP, POLL and COPY_FILE_RANGE, on purpose; and what later kernels may bring.
+        // ACCESS, BMAP, POLL and COPY_FILE_RANGE, on purpose; and what later kernels may bring.
         for (int opcode = 0; opcode <= Opcode.LIMIT; opcode++) {
             if (rows[opcode] == null) {
                 row(opcode, UNWANTED, FREE, READS, NEVER);

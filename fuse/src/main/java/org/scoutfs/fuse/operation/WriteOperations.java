@@ -9,7 +9,6 @@ import org.scoutfs.fs.Capability;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.cache.KernelGroup;
-import org.scoutfs.fuse.exclusive.ExclusiveFiles;
 import org.scoutfs.fuse.file.Handle;
 import org.scoutfs.fuse.file.WritableFile;
 import org.scoutfs.fuse.protocol.Request;
@@ -39,7 +38,7 @@ final class WriteOperations {
     int write(Exchange x) throws FsException {
         Request r = x.request();
         int fileFlags = r.int32(WriteIn.FLAGS);
-        Handle handle = session.files.of(x, r.int64(WriteIn.FH), Modes.O_RDWR | fileFlags & Modes.O_APPEND);
+        Handle handle = session.files.handles.get(r.int64(WriteIn.FH));
         long offset = r.int64(WriteIn.OFFSET);
         int writeFlags = r.int32(WriteIn.WRITE_FLAGS);
         MemorySegment data = r.data(WriteIn.SIZE, r.int32(WriteIn.BYTES));
@@ -49,10 +48,9 @@ final class WriteOperations {
         boolean append = (fileFlags & Modes.O_APPEND) != 0;
         boolean kill = (writeFlags & WriteIn.KILL_SUIDGID) != 0;
         OpenFile file = append == ((handle.file.flags() & Modes.O_APPEND) != 0) ? handle.file : otherAppend(x, handle);
-        boolean direct = handle.direct || x.isBorrowed(handle.file) && (writeFlags & WriteIn.LOCKOWNER) != 0;
         boolean withDirectFlag = (fileFlags & Modes.O_DIRECT) != 0;
         int taken;
-        if (direct || withDirectFlag) {
+        if (handle.direct || withDirectFlag) {
             session.files.deferred.await(handle.ino());
             taken = directIo.write(handle, file, append, offset, data, kill, withDirectFlag);
         } else {
@@ -60,9 +58,9 @@ final class WriteOperations {
         }
         session.cache.sizes().written(x, handle.ino(), offset + taken, append);
         // After writes through the page cache, and those with O_DIRECT of such handles, the kernel sends an FSYNC.
-        if (direct && (fileFlags & Modes.O_SYNC) == Modes.O_SYNC) {
+        if (handle.direct && (fileFlags & Modes.O_SYNC) == Modes.O_SYNC) {
             session.vfs.fsync(handle.ino());
-        } else if (direct && (fileFlags & Modes.O_DSYNC) != 0) {
+        } else if (handle.direct && (fileFlags & Modes.O_DSYNC) != 0) {
             session.vfs.fdatasync(handle.ino());
         }
         return x.reply().write(taken);
@@ -76,12 +74,6 @@ final class WriteOperations {
             throws FsException {
         long ino = handle.ino();
         long end = offset + data.byteSize();
-        boolean append = (file.flags() & Modes.O_APPEND) != 0;
-        if (handle.writable == null && session.files instanceof ExclusiveFiles exclusive) {
-            x.inFlight().bytes(InFlight.Kind.BUFFERED_WRITE, offset, end);
-            long size = exclusive.beginPageWrite(session.cache.mapped(), ino, offset, end);
-            return writeKept(file, offset, data, kill, append && offset != size);
-        }
         WritableFile writable = writable(handle);
         WritableFile.Range change = writable.begin(offset, end);
         try {
@@ -89,22 +81,21 @@ final class WriteOperations {
             session.mark(ino, KernelGroup.PAGES);
             x.inFlight().bytes(InFlight.Kind.BUFFERED_WRITE, offset, end);
             session.cache.mapped().overtakeFills(ino, offset, end);
-            return writeKept(file, offset, data, kill, append);
+            return writeKept(file, offset, data, kill);
         } finally {
             writable.end(change);
         }
     }
 
-    /** @param misplaced the kernel may have put the page where it wrongly believed the end to be */
-    private int writeKept(OpenFile file, long offset, MemorySegment data, boolean kill, boolean misplaced)
-            throws FsException {
+    private int writeKept(OpenFile file, long offset, MemorySegment data, boolean kill) throws FsException {
         session.files.deferred.await(file.ino());
         int taken = session.terms.minor() < Wire.MINOR_FSYNC_AFTER_WRITE
                 ? session.vfs.write(file, offset, data, kill)
                 : session.vfs.writeBeforeSync(file, offset, data, kill);
         // Again: a revocation during which this write waited has taken the mark.
         session.mark(file.ino(), KernelGroup.PAGES);
-        if (misplaced) {
+        if ((file.flags() & Modes.O_APPEND) != 0) {
+            // The kernel may have put the page where it wrongly believed the end to be.
             session.cache.mapped().dropSoon(file.ino(), 0, 0);
         }
         return taken;
@@ -112,7 +103,7 @@ final class WriteOperations {
 
     int fallocate(Exchange x) throws FsException {
         Request r = x.request();
-        Handle handle = session.files.of(x, r.int64(FallocateIn.FH), Modes.O_RDWR);
+        Handle handle = session.files.handles.get(r.int64(FallocateIn.FH));
         long offset = r.int64(FallocateIn.OFFSET);
         long length = r.int64(FallocateIn.LENGTH);
 
@@ -132,10 +123,10 @@ final class WriteOperations {
 
     /**
      * A buffered write is about to wait: its data are in the page cache already, where nobody may see them yet (rule
-     * P6). Where the kernel opens files without asking it keeps readers of such a page waiting by itself.
+     * P6).
      */
     static void waits(Session session, Exchange x) {
-        if (x.inFlight().is(InFlight.Kind.BUFFERED_WRITE) && !session.files.opensUnasked()) {
+        if (x.inFlight().is(InFlight.Kind.BUFFERED_WRITE)) {
             session.cache
                     .mapped()
                     .dropSoon(
@@ -147,10 +138,6 @@ final class WriteOperations {
 
     private int writeMapped(Exchange x, Handle handle, long offset, MemorySegment data) throws FsException {
         WritableFile writable = handle.writable == null ? session.files.writable.get(handle.ino()) : handle.writable;
-        if (writable == null && session.files.opensUnasked()) {
-            storeOrTakeOver(x, handle, offset, data, false);
-            return (int) data.byteSize();
-        }
         if (writable == null) {
             throw readOnly();
         }
@@ -173,9 +160,7 @@ final class WriteOperations {
                 && session.files.deferred.hasRoom()
                 && session.files.deferred.has(handle.ino());
         if (after || !writeMappedPart(x, handle, offset, bytes, keepTimes)) {
-            boolean own = x.isBorrowed(handle.file);
-            OpenFile file = own ? session.vfs.open(x.caller(), handle.ino(), Modes.O_RDWR) : handle.file;
-            session.files.deferred.take(file, own, offset, bytes);
+            session.files.deferred.take(handle, offset, bytes);
         }
     }
 

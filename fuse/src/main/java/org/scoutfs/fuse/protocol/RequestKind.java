@@ -44,8 +44,6 @@ public record RequestKind(int opcode, String name, Mutex mutex, Effect effect, A
 
     /** Properties that few kinds have. */
     public enum Trait {
-        /** A kernel that checks permissions has done so for it. Others are about open files, or need none. */
-        CHECKED,
         /** It may come before the request for whose sake the system call was made. */
         ON_THE_WAY,
         /** It has to find in the file what was stored through mappings before. */

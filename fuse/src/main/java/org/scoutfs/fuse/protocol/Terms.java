@@ -8,18 +8,8 @@ package org.scoutfs.fuse.protocol;
  * @param maxBackground requests that the kernel sends in the background at once
  * @param keepsAttributes whether the kernel keeps attributes and pages of files that are not mapped
  * @param keepsNames whether it keeps names, each for a moment
- * @param opensItself whether it opens files without asking, and names none in requests about them, unless it had them
- *     made
- * @param onlyRoot whether it lets in root only, and does not look at permissions
  */
-public record Terms(
-        int minor,
-        long flags,
-        int maxBackground,
-        boolean keepsAttributes,
-        boolean keepsNames,
-        boolean opensItself,
-        boolean onlyRoot) {
+public record Terms(int minor, long flags, int maxBackground, boolean keepsAttributes, boolean keepsNames) {
     /** Whether the kernel leaves the locks of flock(2) and fcntl(2) to the daemon. */
     public boolean sendsLocks() {
         return has(InitFlag.POSIX_LOCKS);

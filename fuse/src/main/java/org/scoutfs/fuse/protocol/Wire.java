@@ -26,9 +26,6 @@ public final class Wire {
     /** From this minor version on INVAL_INODE waits for pages that are being written back: Linux 6.16. */
     public static final int MINOR_AWAITS_WRITE_BACK = 44;
 
-    /** From this minor version on a write-back may zero the last page behind the end: Linux 6.17. */
-    public static final int MINOR_WIPES_BEHIND_END = 44;
-
     /** First minor version with NOTIFY_PRUNE. */
     public static final int MINOR_PRUNE = 45;
 

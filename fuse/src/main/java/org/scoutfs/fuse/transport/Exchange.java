@@ -1,8 +1,6 @@
 package org.scoutfs.fuse.transport;
 
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.caller.CallerCredentials;
 import org.scoutfs.fuse.protocol.NodeId;
 import org.scoutfs.fuse.protocol.ReplyBuffer;
@@ -61,9 +59,6 @@ public final class Exchange {
 
     private long givenHandle;
     private int givenListing;
-
-    /** Open for the current request only. */
-    private @Nullable OpenFile borrowed;
 
     /** Where the current request was put aside before; until {@link #begin}. */
     private @Nullable Parked resumed;
@@ -292,22 +287,6 @@ public final class Exchange {
     /** The request is answered; it is over when the kernel has the reply. */
     public void end() {
         inFlight.end();
-    }
-
-    /** A file that is open until the current request is executed. */
-    public void borrows(OpenFile file) {
-        borrowed = file;
-    }
-
-    public boolean isBorrowed(OpenFile file) {
-        return Objects.equals(file, borrowed);
-    }
-
-    /** Null if there is none. */
-    public @Nullable OpenFile takeBorrowed() {
-        OpenFile taken = borrowed;
-        borrowed = null;
-        return taken;
     }
 
     public void givesLookup(long node) {

@@ -47,8 +47,6 @@ final class FurtherBanks implements RingMemory.Banks {
             throw new OutOfMemoryError("the ledger has no room for more than " + number + " further banks");
         }
         MemorySegment bank = map(number, firstBanks.address() + offset(number));
-        // Earlier releases would never answer the requests in this bank.
-        ledger.set(Ledger.Word.VERSION, Math.max(ledger.get(Ledger.Word.VERSION), Ledger.VERSION_RING_BANKS));
         row(number).set(JAVA_LONG, ADDRESS, bank.address());
         Records.publish(row(number), queue + 1L);
         return bank;

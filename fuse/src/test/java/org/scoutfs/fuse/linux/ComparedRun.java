@@ -22,8 +22,6 @@ import org.scoutfs.fuse.FuseMount;
 import org.scoutfs.fuse.FuseOptions;
 import org.scoutfs.fuse.MemoryVfs;
 import org.scoutfs.fuse.Transport;
-import org.scoutfs.fuse.UnaskedOpens;
-import org.scoutfs.fuse.mount.Kernel;
 import org.scoutfs.fuse.mount.KernelMount;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.Simulation;
@@ -49,8 +47,6 @@ final class ComparedRun {
     enum Kind {
         /** Names are kept. */
         ALONE,
-        /** The kernel opens files by itself, and writes through its page cache. */
-        EXCLUSIVE,
         /** Another mount takes locks away and changes files. Names are not kept, since it would wait for them. */
         SHARED;
 
@@ -61,7 +57,6 @@ final class ComparedRun {
                     // It matters in which order short READs are answered.
                     .withReaders(1, 2)
                     .withTransfers(seed % 2 == 0 ? 1 << 20 : 64 << 10, 256, seed % 3 == 0 ? 1024 : 128)
-                    .withExclusive(this == EXCLUSIVE)
                     .withCalm(seed % 4 == 3 ? DAY_MS : 0)
                     .withNames(this == SHARED ? 0 : DAY_MS);
         }
@@ -112,8 +107,7 @@ final class ComparedRun {
         MemoryVfs vfs = new MemoryVfs(true);
         List<String> record = new ArrayList<>();
         List<SystemCalls> users = new ArrayList<>();
-        Kernel served = kind == Kind.EXCLUSIVE ? UnaskedOpens.of(kernel) : kernel;
-        try (var _ = FuseMount.serve(served, vfs, mountPoint, kind.options(seed), _ -> {}, host, new Counters())) {
+        try (var _ = FuseMount.serve(kernel, vfs, mountPoint, kind.options(seed), _ -> {}, host, new Counters())) {
             try {
                 users.add(threads.start(0));
                 users.add(threads.start(USER));

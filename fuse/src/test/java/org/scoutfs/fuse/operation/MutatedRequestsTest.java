@@ -103,7 +103,7 @@ class MutatedRequestsTest {
                 Mount mount = MemoryVolume.mount(host, PORT)) {
             long flags =
                     InitFlag.DONT_MASK | InitFlag.SETXATTR_EXT | InitFlag.CREATE_SUPP_GROUP | InitFlag.ATOMIC_O_TRUNC;
-            Terms terms = new Terms(45, flags, 256, true, true, false, false);
+            Terms terms = new Terms(45, flags, 256, true, true);
             Kernel kernel = new DeafKernel();
             KernelGroups groups = new KernelGroups(host.clock(), 100, 10);
             OpenFiles files = new OpenFiles(mount.vfs(), host);

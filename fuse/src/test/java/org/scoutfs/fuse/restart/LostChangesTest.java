@@ -16,6 +16,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fuse.MemoryVfs;
+import org.scoutfs.fuse.file.Handle;
 import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.host.Host;
 import org.scoutfs.ledger.HeapMemory;
@@ -79,7 +80,7 @@ class LostChangesTest {
     }
 
     private void defer() {
-        files.deferred.take(file, false, 0, MemorySegment.ofArray(new byte[10]));
+        files.deferred.take(new Handle(file, false, false, null), 0, MemorySegment.ofArray(new byte[10]));
     }
 
     private void write() {

@@ -89,7 +89,6 @@ record Setup(
                 .withCacheMode(host.cacheMode)
                 .withCalm(host.calmMs)
                 .withNames(host.nameMs)
-                .withExclusive(exclusive)
                 .withReaders(host.readers, MAX_READERS)
                 .withTransfers(MAX_WRITE_BYTES, usual.maxBackground(), usual.readaheadKiB());
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * its bytes there. Linux 7.3 was seen to spare them; the simulation has the kernels that do not.
  */
 @Timeout(value = 30, unit = SECONDS)
-class ExclusiveAppendTest {
+class MappedAppendTest {
     private static final int O_WRONLY = 1;
     private static final int O_RDWR = 2;
     private static final int O_APPEND = 02000;
@@ -22,7 +22,7 @@ class ExclusiveAppendTest {
     @ParameterizedTest
     @ValueSource(ints = {O_WRONLY, O_WRONLY | O_APPEND, O_RDWR})
     void anAppendSurvivesTheWriteBackOfItsPage(int flags) throws Exception {
-        try (Mounted m = new Mounted(FuseOptions.of("memory").withExclusive(true))) {
+        try (Mounted m = new Mounted(FuseOptions.of("memory"))) {
             Client storing = m.client();
             Client writing = m.client();
             assertThat(storing.number("put", m.path("f"), "0123")).isEqualTo(4);
@@ -38,7 +38,7 @@ class ExclusiveAppendTest {
             CompletableFuture<String> append = writing.later("pwrite", fd, 4, "new");
             await().until(() -> slow.waiting() == 1);
             CompletableFuture<String> store = storing.later("poke", map, 1, (int) 'n');
-            await().until(() -> store.isDone() || m.mount.waitingCount() == 2);
+            await().until(() -> store.isDone() || m.mount.waits().size() == 2);
             if (store.isDone()) {
                 assertThat(storing.number("writeback", mapped)).isZero();
             }

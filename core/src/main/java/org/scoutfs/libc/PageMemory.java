@@ -17,7 +17,6 @@ public final class PageMemory {
 
     private static final int MADV_DONTNEED = 4;
     private static final int MADV_HUGEPAGE = 14;
-    private static final int MADV_COLLAPSE = 25;
 
     private PageMemory() {}
 
@@ -46,16 +45,6 @@ public final class PageMemory {
         // a kernel without them refuses, and nothing is lost
         MADVISE.call(memory.address(), bytes, MADV_HUGEPAGE);
         return memory;
-    }
-
-    /**
-     * Moves memory that is in use into huge pages, with its contents; also shared memory. Only whole huge pages inside
-     * of it count.
-     *
-     * @return false if the kernel has none, or has pinned one of the pages for a transfer
-     */
-    public static boolean collapse(MemorySegment memory) {
-        return MADVISE.call(memory.address(), memory.byteSize(), MADV_COLLAPSE) == 0;
     }
 
     /** Makes whole pages of what {@link #allocate} has returned zeros again, which take no memory. */

@@ -27,7 +27,6 @@ final class Writeback implements DirtyData {
     private final DirtyPages dirty;
     private final WritesUnderWay underWay = new WritesUnderWay();
     private final PageWriter writer;
-    private final EarlyFlush earlyFlush;
     private final Counter waits;
 
     /** The background looks for dirty pages. */
@@ -44,7 +43,6 @@ final class Writeback implements DirtyData {
         this.io = io;
         this.dirty = dirty;
         this.writer = new PageWriter(frames, io, dirty, underWay, counters);
-        this.earlyFlush = new EarlyFlush(io);
         this.waits = counters.get("data_dirty_wait");
     }
 
@@ -158,7 +156,7 @@ final class Writeback implements DirtyData {
             int from = at;
             int to = batch.partEnd(from);
             Runnable write = () -> writer.write(batch, from, to);
-            Runnable part = flush == null ? earlyFlush.after(write, to - from) : flush.after(write);
+            Runnable part = flush == null ? write : flush.after(write);
             underWay.begin();
             if (!io.workers().tryExecute(part)) {
                 part.run();

@@ -67,25 +67,14 @@ final class BulkIoctls {
         CallerNames names = order == BulkOrder.SYNC_ALL || c.isAdministrator() && !order.isOfUsers()
                 ? CallerNames.UNCOVERED
                 : CallerNames.without(c.vfs(), c.descriptors().mountPoints(c.u32(36), c.ino()));
-        boolean stages = order == BulkOrder.STAGE_FILES || order == BulkOrder.STAGE_AND_MARK;
-        byte[] buffer = stages ? BatchBuffers.take((int) inBytes) : new byte[(int) inBytes];
-        MemorySegment in = MemorySegment.ofArray(buffer).asSlice(0, inBytes);
+        MemorySegment in = MemorySegment.ofArray(new byte[(int) inBytes]);
         c.memory().read(c.u64(0), in);
-        // These answers have no gaps in which an earlier batch could show.
-        boolean reads = order == BulkOrder.READ_FILES || order == BulkOrder.FILE_FACTS;
-        byte[] answer = reads ? BatchBuffers.take((int) outBytes) : new byte[(int) outBytes];
-        MemorySegment out = MemorySegment.ofArray(answer).asSlice(0, outBytes);
+        MemorySegment out = MemorySegment.ofArray(new byte[(int) outBytes]);
         int used = order.run(c.vfs(), c.who(), names, c.ino(), in, out);
-        if (stages) {
-            BatchBuffers.giveBack(buffer);
-        }
         if (order.commits()) {
             c.vfs().fsync(Vfs.ROOT_INO);
         }
         c.memory().write(c.u64(16), out.asSlice(0, used));
-        if (reads) {
-            BatchBuffers.giveBack(answer);
-        }
         return used;
     }
 }

@@ -91,7 +91,7 @@ final class QueueMemory {
         return bank(from).memory.asSlice(memory.entryBytes() * inBank(from), memory.entryBytes() * (to - from));
     }
 
-    /** The reader that awaits requests has got this one, and runs on the queue's processor unless it is a READ. */
+    /** The reader that awaits requests has got this one, and runs on the queue's processor. */
     void received(RingEntry entry) {
         bank(entry.index()).offeredAt[inBank(entry.index())] = 0;
         if (entry.request().opcode() != Opcode.NOTIFY_REPLY) {
@@ -120,10 +120,6 @@ final class QueueMemory {
     /** All of this entry may be in memory. */
     void touchedAll(int index) {
         count(index, payloadRoom());
-    }
-
-    boolean hasTouchedAll(int index) {
-        return counted(index) == beyondFirstPage(payloadRoom());
     }
 
     private int payloadRoom() {

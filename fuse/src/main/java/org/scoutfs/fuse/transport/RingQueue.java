@@ -63,7 +63,6 @@ public final class RingQueue implements AutoCloseable {
     private final Courtesy.@Nullable Turn turn;
     private final @Nullable RingAnchor anchor;
     private final QueueMemory memory;
-    private final LargeRequests large;
 
     /** Entries whose reply is not noted as delivered yet, the oldest first; under the monitor of the ring. */
     private final ArrayDeque<RingEntry> answered = new ArrayDeque<>();
@@ -87,7 +86,6 @@ public final class RingQueue implements AutoCloseable {
         this.processor = memory.processor();
         this.memory = memory;
         this.turn = turn;
-        this.large = new LargeRequests(memory);
         addEntries();
     }
 
@@ -332,7 +330,6 @@ public final class RingQueue implements AutoCloseable {
         private final Exchange nothing;
         private volatile Exchange exchange;
         private int tid;
-        private boolean unbound;
 
         End(RingQueue queue) {
             this.queue = queue;
@@ -355,7 +352,6 @@ public final class RingQueue implements AutoCloseable {
             RingEntry entry = queue.entry(index);
             exchange = entry.exchange();
             int length = entry.received();
-            unbound = queue.large.received(entry, unbound);
             queue.memory.received(entry);
             return length;
         }

@@ -31,10 +31,6 @@ public final class TransportCalls {
     /** {@code struct sched_param} of the policies that have no priority. */
     private static final MemorySegment NO_PRIORITY = Arena.global().allocate(JAVA_INT);
 
-    /** A bit for each of the 8192 processors that Linux can have. */
-    private static final MemorySegment ALL_PROCESSORS =
-            Arena.global().allocate(1024, 8).fill((byte) -1);
-
     private TransportCalls() {}
 
     static long read(int fd, long address, long bytes) {
@@ -69,11 +65,6 @@ public final class TransportCalls {
      */
     static int schedule(int tid, int policy) {
         return (int) SCHED_SETSCHEDULER.call(tid, policy, NO_PRIORITY.address());
-    }
-
-    /** Lets the calling thread run on every processor that is there for us. @return 0 or a negated errno */
-    static int unbind() {
-        return (int) SCHED_SETAFFINITY.call(0, ALL_PROCESSORS.byteSize(), ALL_PROCESSORS.address());
     }
 
     /** Binds the calling thread. @return 0 or a negated errno, as if the processor is not there or not for us */

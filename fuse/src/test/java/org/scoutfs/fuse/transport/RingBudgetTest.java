@@ -68,7 +68,6 @@ class RingBudgetTest {
     @Test
     void manyProcessorsKeepNoMoreThanTheLimit() {
         for (Processor processor : processors) {
-            // Enough rounds for huge pages, on some of them.
             for (int round = processors.indexOf(processor) % 16 == 0 ? 8 : 1; round > 0; round--) {
                 List<RingEntry> readAhead = IntStream.range(0, 3)
                         .mapToObj(_ -> processor.receive(Opcode.READ, 0))
@@ -186,7 +185,6 @@ class RingBudgetTest {
     /** A queue with the kernel's side of it, which takes the entry that was offered last. */
     private final class Processor {
         final RingQueue queue = new RingQueue(-1, budget.addQueue(memory), null, null);
-        final LargeRequests large = new LargeRequests(queue.memory());
         final ArrayDeque<RingEntry> idle = new ArrayDeque<>();
         final ArrayDeque<RingEntry> called = new ArrayDeque<>();
 
@@ -221,7 +219,6 @@ class RingBudgetTest {
         }
 
         void serve(RingEntry entry) {
-            large.received(entry, false);
             queue.memory().received(entry);
         }
 

@@ -23,7 +23,7 @@ import org.scoutfs.format.SuperBlock;
  * Finds out whether metadata is damaged without which nobody can change a volume, although its files can be read: lists
  * and trees of free space, and the leader's own trees. A mount asks when its leader has refused a transaction, since an
  * error on the wire is a number: it says neither which block is damaged nor that waiting is in vain. So it does not
- * matter which release leads.
+ * matter which mount leads.
  */
 public final class SpaceDamage {
     /** A volume that changes so often between two polls is none that stands still. */

@@ -277,11 +277,6 @@ public final class BlockCache implements AutoCloseable {
         }
     }
 
-    /** As {@link #leaveToNextWrite}, by the name it had when it wrote them itself. */
-    public void writeUnflushed(BlockWriter... writers) throws FsException {
-        leaveToNextWrite(writers);
-    }
-
     /**
      * Writes dirty blocks so that {@link #writeAll} has less to do. They stay dirty and may be changed again: nothing
      * refers to their numbers before the commit, so that they can be written as often as one likes.

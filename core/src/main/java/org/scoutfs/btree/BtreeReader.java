@@ -45,22 +45,6 @@ public final class BtreeReader {
         }
     }
 
-    /** Shows the item of this very key to the visitor without copying it; false if there is none. */
-    public boolean lookup(BtreeRoot root, Key key, ItemVisitor visitor) throws FsException {
-        counters.lookup.increment();
-        if (isEmpty(root)) {
-            return false;
-        }
-        try (Block leaf = leaf(root, key)) {
-            int link = find(leaf.data(), key);
-            if (link == 0) {
-                return false;
-            }
-            show(leaf.data(), link, key, visitor);
-            return true;
-        }
-    }
-
     private int find(MemorySegment leaf, Key key) {
         counters.hashSearch.increment();
         return LeafHash.find(leaf, key);

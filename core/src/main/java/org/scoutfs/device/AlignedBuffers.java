@@ -58,18 +58,6 @@ public final class AlignedBuffers implements AutoCloseable {
         }
     }
 
-    /** As {@link #lease}, but null instead of waiting. */
-    public @Nullable Lease tryLease(long sizeBytes) {
-        SizeClass sizeClass = classFor(sizeBytes);
-        lock.lock();
-        try {
-            MemorySegment buffer = take(sizeClass);
-            return buffer == null ? null : new Lease(sizeClass, buffer, sizeBytes);
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Buffers lent now. */
     public int lent() {
         lock.lock();

@@ -199,7 +199,7 @@ final class FileLockTable {
             refuse(
                     file,
                     request,
-                    "it would not hold against other hosts while the kernel module or an earlier release leads: "
+                    "it would not hold against other hosts while the kernel module leads: "
                             + LeaderSession.MOVE_THE_LEAD);
         } else if (obstacle != null && closesCircle(request, obstacle.lock.owner())) {
             deadlock(file, request);

@@ -194,7 +194,7 @@ public final class FileLocks implements FileLockHandler {
         return read(leader::isLocal);
     }
 
-    /** Whether the kernel module or an earlier release leads. */
+    /** Whether the kernel module leads. */
     public boolean hasOldLeader() {
         return read(leader::hasOldLeader);
     }

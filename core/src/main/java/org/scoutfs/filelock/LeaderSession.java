@@ -10,8 +10,8 @@ import org.scoutfs.net.NoticeQueue;
 /** This mount's session of file locks with its leader, and how far its locks reach. */
 final class LeaderSession {
     /** What helps under a leader that does not know file locks. */
-    static final String MOVE_THE_LEAD = "let a host lead that does not run the kernel module. If programs on"
-            + " different hosts never lock the same files, mount with file_locks=local instead";
+    static final String MOVE_THE_LEAD = "let a host with this program lead. If programs on different hosts never lock"
+            + " the same files, mount with file_locks=local instead";
 
     private final NoticeQueue.Sender sender;
     private final Counter sent;

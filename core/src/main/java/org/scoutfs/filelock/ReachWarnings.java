@@ -43,7 +43,7 @@ final class ReachWarnings {
     /** Returns the reason for {@link Troubles}; empty if this trouble does not exist now. */
     String reason(Trouble trouble) {
         if (trouble == Trouble.FILE_LOCKS_REFUSED) {
-            return reach == Reach.OLD_LEADER ? "the kernel module or an earlier release leads" : "";
+            return reach == Reach.OLD_LEADER ? "the kernel module leads" : "";
         }
         return reach == Reach.SOME && programsLock()
                 ? "programs lock files here, and another mount has local locks, or is of the kernel module"
@@ -66,11 +66,11 @@ final class ReachWarnings {
                 LOG.log(
                         Level.WARNING,
                         "file locks do not hold against another mount of the volume: it has local locks, or is of the"
-                                + " kernel module or an earlier release. 'scoutfs status' names it");
+                                + " kernel module. 'scoutfs status' names it");
             case OLD_LEADER ->
                 LOG.log(
                         Level.WARNING,
-                        "file locks are refused while the kernel module or an earlier release leads: {0}",
+                        "file locks are refused while the kernel module leads: {0}",
                         LeaderSession.MOVE_THE_LEAD);
         }
     }

@@ -12,7 +12,7 @@ public record PinLimits(long bytes, long seconds) {
     /** It is hidden from programs that copy attributes. Only root can read it, because rules name directories. */
     public static final String RULES = "scoutfs.hide.rules";
 
-    /** Where earlier releases keep the rules. It counts only while the root directory lacks {@link #RULES}. */
+    /** Another place of the rules. It counts only while the root directory lacks {@link #RULES}. */
     public static final String FORMER_RULES = "trusted.scoutfs.archive_rules";
 
     public static final PinLimits DEFAULT = new PinLimits(100L << 30, 90L * 24 * 3600);

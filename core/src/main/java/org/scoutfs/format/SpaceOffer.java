@@ -22,7 +22,7 @@ public record SpaceOffer(long timeoutSeconds, long serial, long progress, boolea
 
     private static final int MAX_OBSTACLE_CHARS = 800;
 
-    /** A later release may add words before the obstacle. */
+    /** Further words before the obstacle are skipped. */
     private static final Pattern TEXT = Pattern.compile(
             "timeout=(\\d{1,18}) serial=(\\d{1,18}) progress=(\\d{1,18}) active=([01]).*? obstacle=(.*)",
             Pattern.DOTALL);

@@ -86,23 +86,6 @@ public final class Forest {
     }
 
     /**
-     * The least key at or after {@code key} in the fs tree alone, null if there is none: for the orphan scan, which
-     * leaves items that are still in log trees to those who are at work on them
-     * (spec/cluster/open-files.md#scan-for-orphans).
-     */
-    public @Nullable Key nextInFsTree(Key key) throws FsException {
-        StaleCheck check = new StaleCheck();
-        for (; ; ) {
-            ForestTrees trees = fetch();
-            try {
-                return trees.nextMerged(key);
-            } catch (StaleException e) {
-                retry(check, e, trees);
-            }
-        }
-    }
-
-    /**
      * What is committed around {@code key}, which {@code lock} covers: one leaf of each tree.
      *
      * @param barrier number of commits of this mount whose items were cleaned before the caller began

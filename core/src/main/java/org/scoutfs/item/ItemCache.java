@@ -107,31 +107,6 @@ public final class ItemCache implements DirtyItems {
         }
     }
 
-    /**
-     * Copies the value, or its front if {@code into} is shorter, and allocates nothing.
-     *
-     * @return full length of the value in bytes, -1 if there is no such item
-     */
-    public int lookup(Key key, ClusterLock lock, byte[] into) throws FsException {
-        count.lookup.increment();
-        RangeItems items = readable(key, lock);
-        for (; ; ) {
-            synchronized (items) {
-                ItemPage page = items.find(key);
-                if (page != null) {
-                    int i = RangeItems.search(page, key);
-                    if (i < 0 || page.is(i, ItemPage.DELETION)) {
-                        return -1;
-                    }
-                    int length = page.valueLength(i);
-                    System.arraycopy(page.values, page.valueOffset(i), into, 0, Math.min(length, into.length));
-                    return length;
-                }
-            }
-            fill(key, lock, items);
-        }
-    }
-
     /** The first item in {@code key..min(last, end of the lock's range)}, or null. Needs READ or WRITE. */
     public @Nullable Item next(Key key, Key last, ClusterLock lock) throws FsException {
         count.next.increment();

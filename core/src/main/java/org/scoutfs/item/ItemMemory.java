@@ -9,7 +9,7 @@ final class ItemMemory {
     /** Heap bytes of all pages, roughly. */
     final AtomicLong usedBytes = new AtomicLong();
     /**
-     * Bytes that the open transaction inserts: structs and padded values of dirty items, and those of earlier versions
+     * Bytes that the open transaction inserts: structs and padded values of dirty items, and their earlier values
      * that were inserted.
      */
     final AtomicLong dirtyBytes = new AtomicLong();

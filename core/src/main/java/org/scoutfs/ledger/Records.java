@@ -56,7 +56,7 @@ public final class Records {
         }
     }
 
-    /** Those that earlier daemons have left. They are the caller's; a second call returns none. */
+    /** Those that predecessors have left. They are the caller's; a second call returns none. */
     public synchronized List<MemorySegment> takeInherited() {
         List<MemorySegment> taken = List.copyOf(inherited);
         inherited.clear();

@@ -302,7 +302,7 @@ public final class ClusterLock extends LockState {
         notifyAll();
     }
 
-    /** The server has granted {@code mode} to an earlier daemon of this mount. The lock is new. */
+    /** The server has granted {@code mode} to a predecessor of this mount. The lock is new. */
     synchronized void inherit(LockMode mode, long seq) {
         writeSeq = seq;
         refreshGeneration = mode.canRead() ? client.nextRefreshGeneration() : 0;

@@ -72,7 +72,7 @@ final class LockTable {
         }
     }
 
-    /** Enters a lock that an earlier daemon of this mount was granted. */
+    /** Enters a lock that a predecessor of this mount was granted. */
     void inherit(LockRange range, LockMode mode, long writeSeq) {
         obtain(range).inherit(mode, writeSeq);
     }

@@ -191,7 +191,7 @@ final class DataDeviceProof implements AutoCloseable {
                 return new DataVerdict.Later();
             }
             return switch (e.errno()) {
-                case EOPNOTSUPP -> new DataVerdict.Skipped(name + " runs the kernel module or an earlier release");
+                case EOPNOTSUPP -> new DataVerdict.Skipped(name + " runs the kernel module");
                 case ENOENT -> new DataVerdict.Skipped(name + " only reads the data device");
                 case ECONNABORTED -> new DataVerdict.Later();
                 case ENOLINK, ENOTCONN, EINTR -> throw e;

@@ -22,7 +22,7 @@ import org.scoutfs.server.FenceRequests;
  * <caption>A mount whose address belongs to this machine and whose rid nobody here has declared</caption>
  * <tr><td>its rid says that it declares itself ({@link LivingRid})</td><td>is gone: nobody waits for it</td></tr>
  * <tr><td>another one</td><td>is given its time to come back: the kernel module's declare nothing. When it is to be fenced nevertheless, it is
- * gone if the kernel has no such mount, since then it was one of an older release, which declared itself too</td></tr>
+ * gone if the kernel has no such mount</td></tr>
  * </table>
  *
  * <p>Gone means that it can never write again: that is what fenced means. One that still lives when the request is made

@@ -419,7 +419,7 @@ public final class Mount implements AutoCloseable {
      * Asks the leader why mounts wait.
      *
      * @throws FsException ETIMEDOUT after two seconds; EOPNOTSUPP or EINVAL if the leader is a mount of the kernel
-     *     module or of an earlier release
+     *     module
      */
     public LeaderReport leaderReport() throws FsException {
         return parts.client.serverActivity(LeaderReport::of);

@@ -27,7 +27,7 @@ record MountContext(
         long rid,
         Predicate<InetAddr> isLocalAddress,
         @Nullable Ledger ledger) {
-    /** Whether an earlier daemon has had this mount. */
+    /** Whether a predecessor has had this mount. */
     boolean isSuccessor() {
         return ledger != null && ledger.isInherited();
     }

@@ -213,7 +213,7 @@ final class MountParts {
         srchWorker.start();
     }
 
-    /** One that only reads gets a transaction, too, as from every release; it needs none. */
+    /** One that only reads gets a transaction, too; it needs none. */
     private void startTransactions(LongConsumer first) throws FsException {
         try {
             transactions.start(first);

@@ -149,10 +149,7 @@ final class AcceptedSocket {
         return null;
     }
 
-    /**
-     * Who does not know that answer is told as a host that is not served: earlier releases then fail their mount, the
-     * kernel module's try again.
-     */
+    /** The kernel module does not know that answer. It is answered as a host that is not served, and tries again. */
     private @Nullable Greeting declineExclusively(Frame frame, Greeting greeting) throws IOException {
         String why = "the volume is mounted exclusively";
         if (!greeting.isExclusive()) {

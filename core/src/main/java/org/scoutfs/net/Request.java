@@ -85,12 +85,10 @@ public final class Request {
         return association.respond(term, id, command, WireError.of(errno), Payloads.EMPTY);
     }
 
-    /** The sender asks once a second or more often: from now on its silence means a connection that does not work. */
-    public void expectMore() {
-        expectMore(Long.MAX_VALUE);
-    }
-
-    /** As {@link #expectMore()}, where the sender fences a mount that is silent for this time. */
+    /**
+     * The sender asks once a second or more often: from now on its silence means a connection that does not work. It
+     * fences a mount that is silent for this time.
+     */
     public void expectMore(long silenceTimeoutMs) {
         association.probedIn(term, silenceTimeoutMs);
     }

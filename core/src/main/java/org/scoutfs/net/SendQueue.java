@@ -55,7 +55,7 @@ final class SendQueue {
         return nextId;
     }
 
-    /** Goes on behind the numbers of an earlier daemon, whose unanswered requests come first. The queue is empty. */
+    /** Goes on behind the numbers of a predecessor, whose unanswered requests come first. The queue is empty. */
     void resume(long firstNumber, List<Outgoing> unanswered) {
         nextSeq = firstNumber;
         nextId = firstNumber;

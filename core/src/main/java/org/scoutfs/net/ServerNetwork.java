@@ -91,13 +91,6 @@ public final class ServerNetwork implements AutoCloseable {
         this.peers = new ServerPeers(host.clock());
     }
 
-    /** As {@link #bind(Host, VolumeIdentity, InetAddr, long, Counters, Predicate)}, for every host. */
-    public static ServerNetwork bind(
-            Host host, VolumeIdentity volume, InetAddr address, long keepaliveMs, Counters counters)
-            throws FsException {
-        return bind(host, volume, address, keepaliveMs, counters, anybody -> true);
-    }
-
     /**
      * Listens. Connections wait in the backlog until {@link #start}.
      *

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.block.QuorumBlockFile;
 import org.scoutfs.counter.Counter;
@@ -54,29 +53,14 @@ public final class EarlierLeaders {
     private final QuorumConfig config;
     private final long fsid;
     private final long ownRid;
-    private final BooleanSupplier afterOutage;
+    private final Outages outages;
     private final Counter fenceLeader;
     private final Counter fenceError;
-
-    /** Of a server that knows of no outages. */
-    public EarlierLeaders(QuorumBlockFile blocks, QuorumConfig config, long fsid, long ownRid, Counters counters) {
-        this(blocks, config, fsid, ownRid, counters, () -> false);
-    }
 
     /** @param outages shared with the mount's {@link QuorumAgent} */
     public EarlierLeaders(
             QuorumBlockFile blocks, QuorumConfig config, long fsid, long ownRid, Counters counters, Outages outages) {
-        this(blocks, config, fsid, ownRid, counters, outages::isRecent);
-    }
-
-    private EarlierLeaders(
-            QuorumBlockFile blocks,
-            QuorumConfig config,
-            long fsid,
-            long ownRid,
-            Counters counters,
-            BooleanSupplier afterOutage) {
-        this.afterOutage = afterOutage;
+        this.outages = outages;
         this.blocks = blocks;
         this.config = config;
         this.fsid = fsid;
@@ -120,7 +104,7 @@ public final class EarlierLeaders {
             Map<Integer, QuorumBlock> all = readAll();
             checkNobodyIsLater(all, ownTerm);
             List<Leader> suspects = suspects(all, config, ownTerm, ownRid);
-            if (afterOutage.getAsBoolean()
+            if (outages.isRecent()
                     && suspects.stream().anyMatch(leader -> hasItsSlot(all.get(leader.slot), leader))) {
                 if (graces == 0) {
                     LOG.log(

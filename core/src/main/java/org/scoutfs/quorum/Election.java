@@ -75,7 +75,7 @@ final class Election {
         /** Whether a majority of the members hear this one and are heard. */
         boolean hasMajority();
 
-        /** Whether a member sends no reports, as those of the kernel module and of earlier releases. */
+        /** Whether a member sends no reports, as those of the kernel module. */
         default boolean isPlain(int slot) {
             return false;
         }

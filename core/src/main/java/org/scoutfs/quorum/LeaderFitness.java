@@ -54,7 +54,7 @@ final class LeaderFitness {
             // They could elect each other and fence this host at any time, and they do not report their devices.
             LOG.log(
                     Level.INFO,
-                    "this host hands the lead over, since most members run the kernel module or an earlier release");
+                    "this host hands the lead over, since most members run the kernel module");
             handsOver = true;
             return Verdict.STEP_DOWN;
         }

@@ -11,7 +11,7 @@ import org.scoutfs.host.HostClock;
 
 /**
  * What the other members have reported of themselves, and this member's reports to them
- * (spec/cluster/quorum.md#reports-of-members). Members of the kernel module and of earlier releases send none; they
+ * (spec/cluster/quorum.md#reports-of-members). Members of the kernel module send none; they
  * stand for election by their own rules. Used by the agent's thread.
  */
 final class MemberReports implements Election.Support {
@@ -36,11 +36,6 @@ final class MemberReports implements Election.Support {
     private final Outages outages;
     private final @Nullable Stamped[] received = new Stamped[QuorumConfig.SLOTS];
     private final @Nullable Stamped[] sent = new Stamped[QuorumConfig.SLOTS];
-
-    /** For a member that knows of no outages. */
-    MemberReports(QuorumSocket socket, QuorumConfig config, int slot, HostClock clock, DeviceHealth devices) {
-        this(socket, config, slot, clock, devices, new Outages(clock));
-    }
 
     MemberReports(
             QuorumSocket socket,
@@ -122,7 +117,7 @@ final class MemberReports implements Election.Support {
 
     /**
      * Whether the other members could lead without this one. A slot that sends no reports may belong to the kernel
-     * module or an earlier release and is counted, but only beside a member that has shown that the device is there.
+     * module and is counted, but only beside a member that has shown that the device is there.
      */
     boolean couldOthersLead(Predicate<MemberReport> deviceWorks) {
         int witnesses = count(deviceWorks);

@@ -7,7 +7,7 @@ import org.scoutfs.format.QuorumBlock;
 import org.scoutfs.format.QuorumBlockEvent;
 import org.scoutfs.format.QuorumConfig;
 
-/** What an earlier daemon of this mount has left in its quorum slot (spec/fuse/restarts.md#the-same-identity). */
+/** What a predecessor of this mount has left in its quorum slot (spec/fuse/restarts.md#the-same-identity). */
 final class Predecessor {
     private Predecessor() {}
 

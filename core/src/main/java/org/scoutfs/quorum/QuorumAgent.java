@@ -104,21 +104,6 @@ public final class QuorumAgent implements AutoCloseable {
         this.status = idle();
     }
 
-    /** As the other, listening to every host. */
-    public static QuorumAgent start(
-            Host host,
-            QuorumBlockFile blocks,
-            QuorumConfig config,
-            long fsid,
-            int slot,
-            long rid,
-            LongSupplier heartbeatTimeoutMs,
-            ServerControl server,
-            Counters counters)
-            throws FsException {
-        return start(host, blocks, config, fsid, slot, rid, heartbeatTimeoutMs, server, counters, anybody -> true);
-    }
-
     /**
      * Starts to take part. The caller closes it.
      *
@@ -127,62 +112,10 @@ public final class QuorumAgent implements AutoCloseable {
      * @param rid of this mount
      * @param heartbeatTimeoutMs option quorum_heartbeat_timeout_ms, asked each time it is armed
      * @param listensTo whether messages of a host count
-     * @throws FsException if the slot's address cannot be bound: the mount fails
-     */
-    public static QuorumAgent start(
-            Host host,
-            QuorumBlockFile blocks,
-            QuorumConfig config,
-            long fsid,
-            int slot,
-            long rid,
-            LongSupplier heartbeatTimeoutMs,
-            ServerControl server,
-            Counters counters,
-            Predicate<Endpoint> listensTo)
-            throws FsException {
-        return start(host, blocks, config, fsid, slot, rid, heartbeatTimeoutMs, server, counters, listensTo, false);
-    }
-
-    /**
-     * As the other.
-     *
-     * @param successor an earlier daemon has had this rid, and its process has ended
-     * @throws FsException also ESTALE if the cluster has gone on without that daemon
-     */
-    public static QuorumAgent start(
-            Host host,
-            QuorumBlockFile blocks,
-            QuorumConfig config,
-            long fsid,
-            int slot,
-            long rid,
-            LongSupplier heartbeatTimeoutMs,
-            ServerControl server,
-            Counters counters,
-            Predicate<Endpoint> listensTo,
-            boolean successor)
-            throws FsException {
-        return start(
-                host,
-                blocks,
-                config,
-                fsid,
-                slot,
-                rid,
-                heartbeatTimeoutMs,
-                server,
-                counters,
-                listensTo,
-                successor,
-                DeviceHealth.UNWATCHED,
-                new Outages(host.clock()));
-    }
-
-    /**
-     * As the other, for a mount that watches its devices.
-     *
+     * @param successor a predecessor has had this rid, and its process has ended
      * @param outages shared with the {@link EarlierLeaders} of the server
+     * @throws FsException if the slot's address cannot be bound; ESTALE if the cluster has gone on without the
+     *     predecessor
      */
     public static QuorumAgent start(
             Host host,

@@ -83,8 +83,7 @@ final class DataWitnesses {
         if (!knowsProof) {
             LOG.log(
                     System.Logger.Level.INFO,
-                    "the proof of the same data device was skipped for the mount at {0}: it runs the kernel module or"
-                            + " an earlier release",
+                    "the proof of the same data device was skipped for the mount at {0}: it runs the kernel module",
                     address.dotted());
         }
         Report report = knowsProof && stamps != null ? Report.AWAITED : Report.IMPOSSIBLE;
@@ -176,7 +175,7 @@ final class DataWitnesses {
         return new DataVerdict.Skipped(
                 awaited
                         ? "this mount leads, and no other one has reported in time"
-                        : "the other mounts run the kernel module or an earlier release");
+                        : "the other mounts run the kernel module");
     }
 
     private static @Nullable Witness find(List<Witness> among, Report report) {

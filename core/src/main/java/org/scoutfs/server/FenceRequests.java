@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.counter.Counters;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.counter.Troubles;
 import org.scoutfs.error.Errno;
@@ -75,10 +74,6 @@ public final class FenceRequests {
 
     private boolean open;
     private Runnable answerListener = () -> {};
-
-    public FenceRequests(HostClock clock, View view) {
-        this(clock, view, new Counters().troubles());
-    }
 
     /** @param troubles are told when fencing fails from this host */
     public FenceRequests(HostClock clock, View view, Troubles troubles) {

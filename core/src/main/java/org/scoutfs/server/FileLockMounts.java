@@ -43,7 +43,6 @@ final class FileLockMounts {
     void greeted(long rid, boolean takesPart, boolean recovers) {
         Member member = members.computeIfAbsent(rid, _ -> new Member());
         if (!takesPart) {
-            // Also an earlier release that has taken the mount over.
             member.queue = null;
             member.local = true;
             unreported.remove(rid);

@@ -51,7 +51,7 @@ public record LeaderReport(boolean devicesWork, List<HoldUp> holdUps) {
     }
 
     /**
-     * Skips other lines, which a later release may add.
+     * Skips other lines.
      *
      * @throws FsException EIO if a line is malformed
      */

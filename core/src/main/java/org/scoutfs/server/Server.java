@@ -42,12 +42,7 @@ public final class Server implements ServerControl {
     private @Nullable FsException failure;
     private @Nullable ServerRun lastFailed;
 
-    /** A server that gives no proof of its data device. */
-    public Server(ServerConfig config) {
-        this(config, null);
-    }
-
-    /** @param stamps belong to the mount */
+    /** @param stamps belong to the mount; null if the server gives no proof of its data device */
     public Server(ServerConfig config, @Nullable DataStamps stamps) {
         this.config = config;
         this.stamps = stamps;

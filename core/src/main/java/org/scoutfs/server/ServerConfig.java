@@ -37,35 +37,4 @@ public record ServerConfig(
         long rid,
         ServerOptions options,
         FenceRules fenceRules) {
-    /** With the default rules. */
-    public ServerConfig(
-            Host host,
-            Counters counters,
-            Triggers triggers,
-            BlockCache cache,
-            SuperBlockFile superBlock,
-            VolumeIdentity volume,
-            EarlierLeaders earlierLeaders,
-            FenceRequests fences,
-            LongSupplier metaBytes,
-            LongSupplier dataBytes,
-            InetAddr address,
-            long rid,
-            ServerOptions options) {
-        this(
-                host,
-                counters,
-                triggers,
-                cache,
-                superBlock,
-                volume,
-                earlierLeaders,
-                fences,
-                metaBytes,
-                dataBytes,
-                address,
-                rid,
-                options,
-                FenceRules.DEFAULTS);
-    }
 }

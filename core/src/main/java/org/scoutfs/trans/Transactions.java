@@ -60,12 +60,6 @@ public final class Transactions implements LockTransactions {
      * @param totalDataBlocks of the data device as the super block has it, 4 KiB blocks; may grow
      */
     public Transactions(
-            LogTreesService server, BlockCache blocks, LongSupplier totalDataBlocks, Host host, Counters counters) {
-        this(server, blocks, totalDataBlocks, host, counters, new Triggers());
-    }
-
-    /** As above, with a switch that tests can use. */
-    public Transactions(
             LogTreesService server,
             BlockCache blocks,
             LongSupplier totalDataBlocks,

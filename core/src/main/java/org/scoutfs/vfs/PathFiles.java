@@ -165,7 +165,7 @@ public final class PathFiles {
     private void walk(String path, long ino, Visitor visitor) throws FsException {
         for (String name : names(vfs.open(who, ino, 0))) {
             String child = path.endsWith("/") ? path + name : path + "/" + name;
-            Attributes found = vfs.lookupOrNull(who, ino, Paths.bytes(name));
+            Attributes found = vfs.lookupOrNull(who, ino, NameText.encode(name));
             if (found == null) {
                 continue;
             }
@@ -191,15 +191,8 @@ public final class PathFiles {
         }
     }
 
-    public void rename(String from, String to) throws FsException {
-        try (HeldEntry source = walk(from, false);
-                HeldEntry target = walk(to, false)) {
-            vfs.rename(who, source.dir(), source.name(), target.dir(), target.name(), 0);
-        }
-    }
-
     private HeldEntry walk(String path, boolean follow) throws FsException {
-        return PathWalk.of(vfs, who, Vfs.ROOT_INO, Paths.bytes(path)).walk(follow);
+        return PathWalk.of(vfs, who, Vfs.ROOT_INO, NameText.encode(path)).walk(follow);
     }
 
     /** With the path as message where the errno alone would not say which one. */

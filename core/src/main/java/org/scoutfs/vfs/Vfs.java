@@ -359,17 +359,17 @@ public interface Vfs {
         return 0;
     }
 
-    /** Counts lookups that an earlier daemon of this mount has given. Takes no lock. */
+    /** Counts lookups that a predecessor of this mount has given. Takes no lock. */
     default void inheritLookups(long ino, long count) {
-        throw new UnsupportedOperationException("this file system has no earlier daemon");
+        throw new UnsupportedOperationException("this file system has no predecessor");
     }
 
     /**
-     * A regular file or directory that was open under an earlier daemon of this mount, for the owner of caches. Takes
+     * A regular file or directory that was open under a predecessor of this mount, for the owner of caches. Takes
      * no lock; if a crash has undone its making, operations fail with ENOENT.
      */
     default OpenFile inheritOpenFile(long ino, int flags, boolean directory) {
-        throw new UnsupportedOperationException("this file system has no earlier daemon");
+        throw new UnsupportedOperationException("this file system has no predecessor");
     }
 
     /** Operations that belong together. */

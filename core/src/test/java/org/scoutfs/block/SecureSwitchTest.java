@@ -135,7 +135,7 @@ class SecureSwitchTest {
         assertThat(Arrays.copyOf(bytes(meta), (int) VolumeLayout.SUPER_OFFSET)).containsOnly(0);
     }
 
-    /** Later releases have to read these bytes. */
+    /** These bytes are stored, and have to stay readable. */
     @Test
     void markAndSecretAreStoredAsSpecified() throws IOException {
         SecureSwitch.on(meta, OLD);

@@ -224,11 +224,6 @@ class BtreeShapeTest {
                 return few.size() < 3;
             });
             assertThat(few).containsExactly(TestTree.key(100), TestTree.key(101), TestTree.key(102));
-            boolean[] shown = new boolean[1];
-            assertThat(t.reader.lookup(root, end, (key, seq, flags, block, off, len) -> shown[0] = len == VALUE))
-                    .isTrue();
-            assertThat(shown[0]).isTrue();
-            assertThat(t.reader.lookup(root, TestTree.key(5000), collect)).isFalse();
         }
     }
 

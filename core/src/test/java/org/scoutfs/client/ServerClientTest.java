@@ -68,7 +68,7 @@ class ServerClientTest {
     private final Map<Command, byte[]> asked = new EnumMap<>(Command.class);
 
     ServerClientTest() throws Exception {
-        server = ServerNetwork.bind(host, VOLUME, InetAddr.parse("127.0.0.1", 0), 24_000, counters);
+        server = ServerNetwork.bind(host, VOLUME, InetAddr.parse("127.0.0.1", 0), 24_000, counters, _ -> true);
         for (Command command : Command.values()) {
             if (command != Command.GREETING) {
                 handlers.put(command, request -> {

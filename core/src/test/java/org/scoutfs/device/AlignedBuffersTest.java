@@ -29,7 +29,6 @@ class AlignedBuffersTest {
                 AlignedBuffers.Lease first = pool.lease(4096);
                 AlignedBuffers.Lease second = pool.lease(10)) {
             assertThat(first.segment().address()).isNotEqualTo(second.segment().address());
-            assertThat(pool.tryLease(4096)).isNull();
             assertThat(pool.lent()).isEqualTo(2);
             try (AlignedBuffers.Lease other = pool.lease(5000)) {
                 assertThat(other.segment().byteSize()).isEqualTo(5000);

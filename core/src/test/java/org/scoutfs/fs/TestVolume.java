@@ -28,8 +28,10 @@ import org.scoutfs.format.Timespec;
 import org.scoutfs.host.Host;
 import org.scoutfs.net.VolumeIdentity;
 import org.scoutfs.quorum.EarlierLeaders;
+import org.scoutfs.quorum.Outages;
 import org.scoutfs.quorum.ServerControl;
 import org.scoutfs.server.FenceRequests;
+import org.scoutfs.server.FenceRules;
 import org.scoutfs.server.Server;
 import org.scoutfs.server.ServerConfig;
 import org.scoutfs.server.ServerOptions;
@@ -70,13 +72,16 @@ public final class TestVolume implements AutoCloseable {
                 superFile,
                 identity,
                 new EarlierLeaders(
-                        new QuorumBlockFile(metaDevice, FSID), superBlock.quorumConfig(), FSID, SERVER_RID, counters),
-                new FenceRequests(host.clock(), FenceRequests.View.NONE),
+                        new QuorumBlockFile(metaDevice, FSID), superBlock.quorumConfig(), FSID, SERVER_RID, counters,
+                        new Outages(host.clock())),
+                new FenceRequests(host.clock(), FenceRequests.View.NONE, new Counters().troubles()),
                 meta::sizeBytes,
                 data::sizeBytes,
                 InetAddr.parse("127.0.0.1", 0),
                 SERVER_RID,
-                ServerOptions.DEFAULTS));
+                ServerOptions.DEFAULTS,
+                FenceRules.DEFAULTS),
+                null);
         server.start(1);
         if (server.awaitStarted() != ServerControl.State.UP) {
             throw new FsException(Errno.EIO, "the server did not start");

@@ -223,15 +223,12 @@ class ForestTest {
     @Test
     void hintIsTheLeastKeyAnywhereDeletedOrNot() throws Exception {
         assertThat(forest.nextHint(Key.ZERO)).isNull();
-        assertThat(forest.nextInFsTree(Key.ZERO)).isNull();
         trees.addToFsTree(List.of(item(Keys.orphan(9), 5, bytes("")), item(Keys.inode(90), 5, bytes(""))));
         trees.addLog(1, 1, 0, List.of(deletion(Keys.orphan(7), 5), item(Keys.inode(3), 5, bytes(""))));
         assertThat(forest.nextHint(Keys.orphan(0))).isEqualTo(Keys.orphan(7));
         assertThat(forest.nextHint(Keys.orphan(8))).isEqualTo(Keys.orphan(9));
         assertThat(forest.nextHint(Keys.orphan(10))).isEqualTo(Keys.inode(3));
         assertThat(forest.nextHint(Keys.inode(91))).isNull();
-        assertThat(forest.nextInFsTree(Keys.orphan(0))).isEqualTo(Keys.orphan(9));
-        assertThat(forest.nextInFsTree(Keys.orphan(10))).isEqualTo(Keys.inode(90));
     }
 
     @Test

@@ -217,15 +217,7 @@ class ItemCacheModelTest {
                     expected.remove(key);
                 }
             }
-            case 6 -> assertThat(cache.lookup(key, lock)).isEqualTo(present);
-            case 7 -> {
-                byte[] into = new byte[20];
-                int length = cache.lookup(key, lock, into);
-                assertThat(length).isEqualTo(present == null ? -1 : present.length);
-                for (int i = 0; i < Math.min(length, into.length); i++) {
-                    assertThat(into[i]).isEqualTo(present == null ? 0 : present[i]);
-                }
-            }
+            case 6, 7 -> assertThat(cache.lookup(key, lock)).isEqualTo(present);
             default -> iterate(key, lock);
         }
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.client.RootsService;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.counter.Triggers;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Key;
@@ -46,7 +47,7 @@ class MountedItemsTest {
     private final Counters counters = new Counters();
     private final GrantedLocks locks = new GrantedLocks(trees.volume.host);
     private final Transactions transactions =
-            new Transactions(server, trees.volume.cache, () -> 1L << 20, trees.volume.host, counters);
+            new Transactions(server, trees.volume.cache, () -> 1L << 20, trees.volume.host, counters, new Triggers());
     private final RootsService roots = this::roots;
     private final Forest forest = new Forest(
             roots, trees.volume.cache, trees.volume.host.clock(), locks.client::lastRefreshGeneration, counters);

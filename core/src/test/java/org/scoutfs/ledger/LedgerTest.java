@@ -15,7 +15,7 @@ class LedgerTest {
     private final HeapMemory memory = new HeapMemory();
     private final Ledger ledger = Ledger.create(memory);
 
-    /** Running daemons of earlier releases have these places. */
+    /** Running daemons have these places. */
     @Test
     void formatOneStaysAsItIs() {
         assertThat(List.of(Ledger.Word.values()).toString())

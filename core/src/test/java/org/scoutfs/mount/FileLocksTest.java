@@ -391,7 +391,7 @@ class FileLocksTest {
                 .hasMessageContaining("has ended");
     }
 
-    /** The module leads, and two members of this release follow. */
+    /** The module leads, and two members with this program follow. */
     private Cluster.Node mountUnderModule() throws Exception {
         Cluster.Node module = cluster.member(0);
         module.runsModule = true;
@@ -409,7 +409,7 @@ class FileLocksTest {
         assertThat(troubles(a)).containsOnlyKeys(Trouble.FILE_LOCKS_REFUSED);
 
         assertThatThrownBy(() -> tryLock(a, flock(1, true)))
-                .hasStackTraceContaining("let a host with this release lead");
+                .hasStackTraceContaining("let a host with this program lead");
         assertThatThrownBy(() -> cluster.call(() -> locks(a).test(INO, shared(1, 0, 0), ROOT)))
                 .hasStackTraceContaining("would not hold against other hosts");
         assertThat(await(b, INO, shared(1, 0, 0)).state()).isEqualTo("ENOLCK");

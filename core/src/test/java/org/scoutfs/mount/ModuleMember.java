@@ -17,6 +17,7 @@ import org.scoutfs.net.VolumeIdentity;
 import org.scoutfs.quorum.DeviceHealth;
 import org.scoutfs.quorum.EarlierLeaders;
 import org.scoutfs.quorum.ModuleElection;
+import org.scoutfs.quorum.Outages;
 import org.scoutfs.server.FenceRequests;
 import org.scoutfs.server.FenceRules;
 import org.scoutfs.server.ModuleServer;
@@ -48,7 +49,7 @@ final class ModuleMember {
         long fsid = volume.fsid();
         QuorumBlockFile blocks = new QuorumBlockFile(device, fsid);
         cache = new BlockCache(device, fsid, volume.totalMetaBlocks(), CacheLimits.of(64L << 20), counters, triggers);
-        fences = new FenceRequests(host.clock(), agent);
+        fences = new FenceRequests(host.clock(), agent, new Counters().troubles());
         ServerConfig config = new ServerConfig(
                 host,
                 counters,
@@ -56,7 +57,7 @@ final class ModuleMember {
                 cache,
                 superBlock,
                 new VolumeIdentity(fsid, volume.formatVersion()),
-                new EarlierLeaders(blocks, QuorumConfig.EMPTY, fsid, rid, counters),
+                new EarlierLeaders(blocks, QuorumConfig.EMPTY, fsid, rid, counters, new Outages(host.clock())),
                 fences,
                 meta::sizeBytes,
                 data::sizeBytes,
@@ -71,7 +72,8 @@ final class ModuleMember {
                 slot,
                 rid,
                 options.get(MountOption.QUORUM_HEARTBEAT_TIMEOUT_MS),
-                new ModuleServer(config, new EarlierLeaders(blocks, volume.quorumConfig(), fsid, rid, counters)));
+                new ModuleServer(config, new EarlierLeaders(blocks, volume.quorumConfig(), fsid, rid, counters,
+                        new Outages(host.clock()))));
     }
 
     void close() {

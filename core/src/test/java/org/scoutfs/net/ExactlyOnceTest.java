@@ -165,7 +165,7 @@ class ExactlyOnceTest {
     }
 
     private void startServer(TestHost host) throws FsException {
-        ServerNetwork started = ServerNetwork.bind(host, VOLUME, ADDRESS, 24_000, counters);
+        ServerNetwork started = ServerNetwork.bind(host, VOLUME, ADDRESS, 24_000, counters, _ -> true);
         long ownTerm = term.get();
         started.start(
                 ownTerm,

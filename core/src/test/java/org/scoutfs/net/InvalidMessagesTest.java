@@ -217,7 +217,7 @@ class InvalidMessagesTest {
         }
     }
 
-    /** The kernel module and earlier releases take a greeting without error for a welcome. */
+    /** The kernel module takes a greeting without error for a welcome. */
     @Test
     void anExclusiveMountIsNamedToWhoKnowsWhatThatIs() throws Exception {
         try (ServerFixture server = server()) {

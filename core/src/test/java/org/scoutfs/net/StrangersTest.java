@@ -136,7 +136,8 @@ class StrangersTest {
                             ServerFixture.VOLUME,
                             address,
                             24_000,
-                            counters));
+                            counters,
+                            _ -> true));
             server.run(() -> {
                 network.start(ServerFixture.TERM, server.handlers, server.events);
                 RawPeer peer = new RawPeer(server.clients

@@ -88,7 +88,11 @@ final class ChaosCluster implements AutoCloseable {
             meta = new MetaDevice(disk, host, 2);
             blocks = new QuorumBlockFile(meta, FSID);
             agent = QuorumAgent.start(
-                    host, blocks, config, FSID, slot, rid, () -> HEARTBEAT_TIMEOUT_MS, server, counters);
+                    host, blocks, config, FSID, slot, rid, () -> HEARTBEAT_TIMEOUT_MS, server, counters,
+                    _ -> true,
+                    false,
+                    DeviceHealth.UNWATCHED,
+                    new Outages(host.clock()));
         }
 
         /** From one moment to the next nothing of it reaches anybody. */
@@ -150,7 +154,8 @@ final class ChaosCluster implements AutoCloseable {
         private void life(long startTerm) {
             try {
                 pause(300);
-                new EarlierLeaders(mount.blocks, config, FSID, mount.rid, mount.counters)
+                Outages outages = new Outages(mount.host.clock());
+                new EarlierLeaders(mount.blocks, config, FSID, mount.rid, mount.counters, outages)
                         .fence(startTerm, new Agent(this));
                 if (becomeUp()) {
                     while (state() == State.UP) {

@@ -106,7 +106,7 @@ class LeaderFinderTest {
                 calls.add("wait " + timeoutMs);
             }
         };
-        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters).fence(5, hook);
+        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters, new Outages(host.clock())).fence(5, hook);
         assertThat(calls).containsExactly("100 at 10.0.0.2:4000", "wait 15000");
         assertThat(counters.get("quorum_fence_leader").get()).isEqualTo(1);
     }
@@ -143,7 +143,7 @@ class LeaderFinderTest {
         event(1, QuorumBlockEvent.ELECT, 100, 4);
         event(1, QuorumBlockEvent.TERM, 100, 5);
         Patient hook = new Patient(20);
-        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters).fence(5, hook);
+        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters, new Outages(host.clock())).fence(5, hook);
         assertThat(hook.requests).isEmpty();
         assertThat(hook.pauses).isEqualTo(20);
     }
@@ -153,7 +153,7 @@ class LeaderFinderTest {
         event(1, QuorumBlockEvent.ELECT, 100, 4);
         event(1, QuorumBlockEvent.TERM, 100, 5);
         Patient hook = new Patient(-1);
-        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters).fence(5, hook);
+        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters, new Outages(host.clock())).fence(5, hook);
         assertThat(hook.requests).containsExactly(100L);
         assertThat(hook.pauses).isEqualTo(50);
     }
@@ -163,7 +163,7 @@ class LeaderFinderTest {
         event(1, QuorumBlockEvent.TERM, 100, 4);
         event(1, QuorumBlockEvent.ELECT, 100, 4);
         Patient hook = new Patient(-1);
-        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters).fence(5, hook);
+        new EarlierLeaders(blocks, config, FSID, OWN_RID, counters, new Outages(host.clock())).fence(5, hook);
         assertThat(hook.requests).containsExactly(100L);
         assertThat(hook.pauses).isEqualTo(2);
     }
@@ -186,7 +186,8 @@ class LeaderFinderTest {
                 throw new AssertionError("nothing to wait for");
             }
         };
-        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters);
+        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters,
+                new Outages(host.clock()));
         assertThatThrownBy(() -> earlier.fence(4, hook))
                 .isInstanceOfSatisfying(
                         FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ESTALE))
@@ -204,7 +205,8 @@ class LeaderFinderTest {
                 throw new FsException(Errno.EIO, "the agent reported an error");
             }
         };
-        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters);
+        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters,
+                new Outages(host.clock()));
         assertThatThrownBy(() -> earlier.fence(5, hook)).hasMessage("the agent reported an error");
         assertThat(counters.get("quorum_fence_error").get()).isEqualTo(1);
     }

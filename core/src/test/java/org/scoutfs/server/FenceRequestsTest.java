@@ -37,7 +37,8 @@ class FenceRequestsTest {
             public void removed(FenceRequest request) {
                 seen.add("-" + request.rid());
             }
-        });
+        },
+        new Counters().troubles());
         fences.open(answered::countDown);
         return fences;
     }

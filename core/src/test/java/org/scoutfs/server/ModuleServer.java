@@ -18,7 +18,7 @@ public final class ModuleServer implements ServerControl, FenceHook {
     public ModuleServer(ServerConfig config, EarlierLeaders earlierLeaders) {
         this.config = config;
         this.earlierLeaders = earlierLeaders;
-        this.server = new Server(config);
+        this.server = new Server(config, null);
     }
 
     @Override

@@ -26,6 +26,7 @@ import org.scoutfs.net.RawPeer;
 import org.scoutfs.net.ServerLocator;
 import org.scoutfs.net.VolumeIdentity;
 import org.scoutfs.quorum.EarlierLeaders;
+import org.scoutfs.quorum.Outages;
 import org.scoutfs.quorum.ServerControl;
 
 /** A volume, member mounts that can lead it, and client mounts, on simulated hosts: minutes pass in no time. */
@@ -89,7 +90,8 @@ final class ServerStage implements AutoCloseable {
                 public void removed(FenceRequest request) {
                     fenceLog.add("gone " + Long.toHexString(request.rid()));
                 }
-            });
+            },
+            new Counters().troubles());
             server = new Server(new ServerConfig(
                     host,
                     counters,
@@ -97,13 +99,16 @@ final class ServerStage implements AutoCloseable {
                     cache,
                     superBlock,
                     VOLUME,
-                    new EarlierLeaders(quorumBlocks, found.quorumConfig(), VOLUME.fsid(), rid, counters),
+                    new EarlierLeaders(quorumBlocks, found.quorumConfig(), VOLUME.fsid(), rid, counters,
+                            new Outages(host.clock())),
                     fences,
                     () -> ServerRig.META_BYTES,
                     () -> ServerRig.DATA_BYTES,
                     address,
                     rid,
-                    new ServerOptions(() -> 24_000, () -> mergeWaitMs)));
+                    new ServerOptions(() -> 24_000, () -> mergeWaitMs),
+                    FenceRules.DEFAULTS),
+                    null);
             leaders.add(this);
         }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.alloc.TestVolume;
+import org.scoutfs.counter.Triggers;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.ForwardingHost;
 import org.scoutfs.host.Host;
@@ -29,7 +30,8 @@ class FirstCommitTest {
                     return started;
                 }
             };
-            Transactions transactions = new Transactions(server, volume.cache, () -> 1L << 20, host, volume.counters);
+            Transactions transactions = new Transactions(server, volume.cache, () -> 1L << 20, host, volume.counters,
+                    new Triggers());
 
             transactions.requestCommit();
             // A successor has to learn this seq before it is committed.

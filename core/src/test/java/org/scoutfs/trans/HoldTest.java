@@ -7,6 +7,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.alloc.TestVolume;
+import org.scoutfs.counter.Triggers;
 import org.scoutfs.error.FsException;
 
 /** What a thread keeps of transactions that it held. */
@@ -26,7 +27,8 @@ class HoldTest {
 
     private static WeakReference<Transactions> use(TestVolume volume) throws FsException {
         Transactions transactions = new Transactions(
-                new TestServer(volume, 200), volume.cache, () -> 1L << 20, volume.host, volume.counters);
+                new TestServer(volume, 200), volume.cache, () -> 1L << 20, volume.host, volume.counters,
+                new Triggers());
         transactions.start();
         try (Hold outer = transactions.hold(true);
                 Hold inner = transactions.hold(true)) {

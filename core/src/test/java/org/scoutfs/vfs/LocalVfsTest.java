@@ -27,6 +27,7 @@ import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fs.Synchronous;
 import org.scoutfs.fs.TestClient;
 import org.scoutfs.fs.TestVolume;
+import org.scoutfs.libc.NameText;
 
 /** What a kernel's VFS does, done for callers whom no kernel has checked. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -55,7 +56,7 @@ class LocalVfsTest {
     }
 
     private static byte[] name(String name) {
-        return Paths.bytes(name);
+        return NameText.encode(name);
     }
 
     private long directory(String name, int mode, int uid, int gid) throws FsException {

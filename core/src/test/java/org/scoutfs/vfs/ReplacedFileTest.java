@@ -19,6 +19,7 @@ import org.scoutfs.fs.FileSystem;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.TestClient;
 import org.scoutfs.fs.TestVolume;
+import org.scoutfs.libc.NameText;
 
 /**
  * Threads of one mount rename files over one name: it is there at every moment, whichever way a program asks for it.
@@ -51,10 +52,16 @@ class ReplacedFileTest {
         vfs.release(files.open(path, Modes.O_CREAT | Modes.O_RDWR));
     }
 
+    /** Both paths name a file of the root directory. */
+    private void rename(String from, String to) throws FsException {
+        byte[] name = NameText.encode(from.substring(1));
+        vfs.rename(ROOT, Vfs.ROOT_INO, name, Vfs.ROOT_INO, NameText.encode(to.substring(1)), 0);
+    }
+
     private int replace(String temporary, String target) throws FsException {
         for (int i = 0; i < REPLACEMENTS; i++) {
             make(temporary);
-            files.rename(temporary, target);
+            rename(temporary, target);
         }
         return REPLACEMENTS;
     }
@@ -119,11 +126,11 @@ class ReplacedFileTest {
         make("/old");
         make("/new");
         long expected = files.stat("/new").ino();
-        byte[] name = Paths.bytes("old");
+        byte[] name = NameText.encode("old");
         List<Long> asked = new ArrayList<>();
         Attributes found = new NameLookup(fs).find(Vfs.ROOT_INO, name, ino -> {
             if (asked.isEmpty()) {
-                files.rename("/new", "/old");
+                rename("/new", "/old");
             }
             asked.add(ino);
             return fs.getattr(ino);

@@ -21,6 +21,7 @@ import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
+import org.scoutfs.libc.NameText;
 
 /** What {@link Vfs} promises, run on each implementation. Every test has a directory of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -40,7 +41,7 @@ public abstract class VfsContract {
     }
 
     protected static byte[] name(String name) {
-        return Paths.bytes(name);
+        return NameText.encode(name);
     }
 
     private static String text(byte[] name) {

@@ -110,7 +110,7 @@ class LifecycleTest {
             assertThat(m.mount.waits()).allSatisfy(w -> {
                 assertThat(w.operation()).isEqualTo("lookup");
                 assertThat(w.ino()).isEqualTo(dir);
-                assertThat(w.pid()).isPositive();
+                assertThat(w.tid()).isPositive();
             });
             // The mount goes on.
             assertThat(c.number("put", m.path("other"), "x")).isEqualTo(1);

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Capability;
+import org.scoutfs.libc.NameText;
 import org.scoutfs.nio.Accounts;
 import org.scoutfs.nio.ScoutfsFileAttributes;
 import org.scoutfs.vfs.HeldEntry;
 import org.scoutfs.vfs.PathWalk;
-import org.scoutfs.vfs.Paths;
 import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
@@ -78,7 +78,7 @@ final class TreeRemoval {
      * @throws IOException if the caller may not remove all of it; then all of it is there
      */
     boolean remove(Path tree, SimpleCredentials who) throws IOException {
-        try (HeldEntry entry = PathWalk.of(vfs, who, Vfs.ROOT_INO, Paths.bytes(tree.toString()))
+        try (HeldEntry entry = PathWalk.of(vfs, who, Vfs.ROOT_INO, NameText.encode(tree.toString()))
                 .walk(false)) {
             if (!entry.exists()) {
                 return false;
@@ -207,7 +207,7 @@ final class TreeRemoval {
         Path removed = place().resolve(UUID.randomUUID().toString());
         while (true) {
             try (HeldEntry place = makePlace()) {
-                byte[] name = Paths.bytes(removed.getFileName().toString());
+                byte[] name = NameText.encode(removed.getFileName().toString());
                 long moved = vfs.rename(process, entry.dir(), entry.name(), place.dir(), name, Vfs.RENAME_NOREPLACE);
                 if (moved == entry.ino()) {
                     return removed;
@@ -246,7 +246,7 @@ final class TreeRemoval {
                         "deleted trees are taken apart in a directory of this name: remove what is there");
             }
         }
-        return PathWalk.of(vfs, process, Vfs.ROOT_INO, Paths.bytes(place + "/entry"))
+        return PathWalk.of(vfs, process, Vfs.ROOT_INO, NameText.encode(place + "/entry"))
                 .walk(false);
     }
 

@@ -41,7 +41,7 @@ record StallFinder(
         /** @param owesReply whether other requests of this mount were in flight */
         record Reported(LeaderReport report, boolean owesReply) implements Answer {}
 
-        /** It is of an earlier release, or a mount of the kernel module. */
+        /** It is a mount of the kernel module. */
         record Unsupported(boolean owesReply) implements Answer {}
 
         record Silent() implements Answer {}

@@ -129,7 +129,7 @@ public final class DaemonLauncher {
         }
     }
 
-    /** The command line of a daemon of this release. */
+    /** The command line of a daemon. */
     static List<String> command(
             MountWords words, Path data, Path directory, Path logFile, Map<String, String> environment)
             throws FsException {

@@ -109,7 +109,7 @@ final class DaemonScope {
         try {
             start(manager, unit, properties, deadline);
         } catch (IOException e) {
-            // Older releases have no OOMPolicy for scopes, and stop none.
+            // A systemd that has no OOMPolicy for scopes stops none.
             properties.removeLast();
             start(manager, unit, properties, deadline);
         }

@@ -152,7 +152,7 @@ final class RestartCoordinator implements AutoCloseable {
             return "this mount is no member of its cluster or its quorum any more: unmount it and mount it again";
         }
         try {
-            // If the new daemon fails later, one of this release follows it.
+            // If the new daemon fails later, one like this daemon follows it.
             guardian.setNext(ownCommand);
             List<Integer> given = new ArrayList<>(mine.descriptors.all());
             given.add(guardian.awaitSuccessor());

@@ -53,7 +53,7 @@ record RunningDaemon(long pid, List<String> words) {
         return NameText.path(fromEnd(1));
     }
 
-    /** One in a container has other files under the paths of this release. */
+    /** One in a container has other files under the paths of this program. */
     private boolean seesOurMounts() {
         try {
             return Files.isSameFile(ProcessFiles.path(pid, "root"), Path.of("/"));
@@ -72,7 +72,7 @@ record RunningDaemon(long pid, List<String> words) {
     }
 
     /**
-     * Has it hand its mount over to a daemon of this release.
+     * Has it hand its mount over to a daemon of this program.
      *
      * @return the process id of that
      * @throws FsException why not

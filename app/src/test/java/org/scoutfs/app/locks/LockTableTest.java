@@ -56,7 +56,7 @@ class LockTableTest {
                         "h2:/m (mount 0000000000000002) has local locks",
                         "its list is cut",
                         "10.0.0.3 (mount 0000000000000003) does not answer",
-                        "10.0.0.4 (mount 0000000000000004) is of the kernel module or an earlier release")
+                        "10.0.0.4 (mount 0000000000000004) is of the kernel module")
                 .doesNotContain("h1");
     }
 

@@ -27,7 +27,7 @@ public record ClusterLocks(List<Member> members, Map<Long, String> paths) {
     public enum Answer {
         LISTED,
         NO_ANSWER,
-        /** It is of the kernel module or an earlier release. */
+        /** It is of the kernel module. */
         UNSUPPORTED,
         /** Its leader is, and cannot ask it. */
         OLD_LEADER,

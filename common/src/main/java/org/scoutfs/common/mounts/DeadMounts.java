@@ -88,7 +88,7 @@ public final class DeadMounts {
         return daemon != null && !daemon.equals(ProcessHandle.current());
     }
 
-    /** Takes away what an earlier daemon of the caller's own mount has left on its runtime directory. */
+    /** Takes away what a predecessor of the caller's own mount has left on its runtime directory. */
     public static void removeOfPredecessor(Path directory) throws IOException {
         if (MountTable.read().at(directory) != null) {
             MountedDevice.detach(directory);

@@ -48,7 +48,7 @@ public record LockReach(String mountPoint, String reach, boolean local, String d
             case "all" -> local ? "" : "locks on files hold on all hosts, locks on directories on one host only";
             case "some" -> "locks on files do not hold against all mounts, locks on directories hold on one host only";
             case "local" -> "file locks hold on this host only";
-            case "old_leader" -> "file locks are refused: the kernel module or an earlier release leads";
+            case "old_leader" -> "file locks are refused: the kernel module leads";
             default -> "";
         };
     }

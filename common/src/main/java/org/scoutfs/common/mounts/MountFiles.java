@@ -57,7 +57,7 @@ public record MountFiles(Map<String, String> contents) {
             try {
                 figures.put(name, Long.parseLong(value));
             } catch (NumberFormatException _) {
-                // of a later release
+                // The line is no figure.
             }
         });
         return figures;

@@ -75,7 +75,7 @@ public final class MountOwner {
             }
             return ledger.get(Ledger.Word.PID) == pid ? Evidence.LEDGER : Evidence.SUCCESSOR;
         } catch (IOException | UncheckedIOException | FsException e) {
-            // It runs in the foreground, is of another user or release, or has just ended.
+            // It runs in the foreground, is of another user, or has just ended.
             return null;
         }
     }

@@ -148,7 +148,7 @@ public record Roster(
     }
 
     /**
-     * The reverse of {@link #text}. Skips other lines, which a later release may add.
+     * The reverse of {@link #text}. Skips other lines.
      *
      * @throws FsException EINVAL if it is no such text
      */

@@ -120,7 +120,7 @@ public final class DirectoryNodes {
         }
     }
 
-    /** The kernel has more lookups of a directory at no place, from an earlier daemon. */
+    /** The kernel has more lookups of a directory at no place, from a predecessor. */
     public void giveByNumber(long nodeId, long lookups) {
         give(nodeId, NOWHERE, NOWHERE, lookups);
     }

@@ -158,7 +158,7 @@ public final class KernelGroup {
         return new Lookup(before != 0, (before & ATTRIBUTES) != 0, keeps);
     }
 
-    /** Counts lookups that an earlier daemon has given, with all that it may have given besides. */
+    /** Counts lookups that a predecessor has given, with all that it may have given besides. */
     synchronized void inherit(long ino, long lookups, long sinceNanos) {
         inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | LISTING | UNFINISHED | NAMES);
         namesLastUntil(sinceNanos + rules.nameNanos);

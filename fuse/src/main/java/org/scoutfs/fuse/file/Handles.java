@@ -30,7 +30,7 @@ public final class Handles {
         return (long) parts[p].add(handle) * PARTS + p + 1;
     }
 
-    /** Enters a handle under the number that an earlier daemon has given; null frees the number. */
+    /** Enters a handle under the number that a predecessor has given; null frees the number. */
     public void put(long fh, @Nullable Handle handle) {
         parts[(int) (fh - 1 & (PARTS - 1))].put((int) ((fh - 1) / PARTS), handle);
     }

@@ -32,12 +32,12 @@ public final class NotificationRecords {
         }
     }
 
-    /** Those of earlier daemons. */
+    /** Those of predecessors. */
     public Set<Long> inherited() {
         return inherited.stream().map(Records::key).collect(Collectors.toSet());
     }
 
-    /** All earlier daemons have ended. By one thread. */
+    /** All predecessors have ended. By one thread. */
     public void dropInherited() {
         inherited.forEach(records::free);
         inherited = List.of();

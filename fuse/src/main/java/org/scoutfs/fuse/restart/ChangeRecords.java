@@ -70,7 +70,7 @@ final class ChangeRecords {
     }
 
     /**
-     * Sorts out what earlier daemons have left.
+     * Sorts out what predecessors have left.
      *
      * @param openSeq the transaction that this daemon has begun with: what is noted of it was not committed
      * @param lost is given the inodes that have lost changes by that, before their records are changed

@@ -18,7 +18,7 @@ import org.scoutfs.ledger.Records;
  */
 final class LookupRecords {
     /**
-     * An earlier daemon has counted, and may have died before its reply or amid a FORGET: the count may be too high.
+     * A predecessor has counted, and may have died before its reply or amid a FORGET: the count may be too high.
      */
     private static final long INHERITED = 1L << 62;
 
@@ -77,7 +77,7 @@ final class LookupRecords {
     enum Left {
         NOTHING,
         SOME,
-        /** Some, unless an earlier daemon has counted too many. */
+        /** Some, unless a predecessor has counted too many. */
         DOUBTFUL
     }
 

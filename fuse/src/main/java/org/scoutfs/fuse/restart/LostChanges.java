@@ -153,7 +153,7 @@ final class LostChanges implements DeferredWriteback.Observer {
         if (result >= 0) {
             noteChanges(x);
         }
-        // With EIO the file system has reported the same loss, unless an earlier daemon has met it.
+        // With EIO the file system has reported the same loss, unless a predecessor has met it.
         if ((result >= 0 || result == EIO) && takeLoss(x)) {
             reported.increment();
             return EIO;

@@ -10,7 +10,7 @@ import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.host.HostClock;
 
 /**
- * Gives back the lookups that an earlier daemon has counted and the kernel does not have. They would keep a deleted
+ * Gives back the lookups that a predecessor has counted and the kernel does not have. They would keep a deleted
  * file's space in use, and revocations waiting for its inode. Safe for all threads.
  *
  * <p>The kernel says whether it has an inode. It does not have it either while a FORGET or a reply is on its way, so a

@@ -228,7 +228,7 @@ public final class Exchange {
         return overtaken == request.unique();
     }
 
-    /** The request with this number was in the hands of an earlier daemon. */
+    /** The request with this number was in the hands of a predecessor. */
     void inherits(long unique) {
         inherited = unique;
     }

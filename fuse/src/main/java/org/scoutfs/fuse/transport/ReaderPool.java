@@ -12,7 +12,6 @@ import org.scoutfs.counter.Counter;
 import org.scoutfs.counter.Counters;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.Reason;
-import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostThreads;
 
@@ -100,30 +99,6 @@ class ReaderPool {
         this.dismissible = dismissible;
         this.exhausted = counters.get("fuse_readers_exhausted");
         this.started = counters.get("fuse_readers_started");
-    }
-
-    /** With threads that belong to no mount: for a pool that is tried by itself. */
-    ReaderPool(
-            String name,
-            RequestHandler handler,
-            Supplier<Source> sources,
-            CopyOnWriteArrayList<Reader> readers,
-            int places,
-            int limit,
-            boolean dismissible,
-            HostClock clock,
-            Counters counters) {
-        this(
-                name,
-                handler,
-                sources,
-                readers,
-                places,
-                limit,
-                dismissible,
-                clock,
-                Host.system().threads(),
-                counters);
     }
 
     /**

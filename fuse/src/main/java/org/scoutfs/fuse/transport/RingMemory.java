@@ -27,7 +27,7 @@ public record RingMemory(MemorySegment all, long entryBytes, Consumer<MemorySegm
         /** @throws OutOfMemoryError if the system does not give the addresses */
         MemorySegment add(int queue);
 
-        /** Returns those that earlier daemons have added to a queue, the oldest first. None of them runs any more. */
+        /** Returns those that predecessors have added to a queue, the oldest first. None of them runs any more. */
         default List<MemorySegment> inherited(int queue) {
             return List.of();
         }

@@ -7,10 +7,13 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.OpenFile;
+import org.scoutfs.libc.NameText;
+import org.scoutfs.vfs.HeldEntry;
 import org.scoutfs.vfs.LocalVfs;
 import org.scoutfs.vfs.PathFiles;
-import org.scoutfs.vfs.Paths;
+import org.scoutfs.vfs.PathWalk;
 import org.scoutfs.vfs.SimpleCredentials;
+import org.scoutfs.vfs.Vfs;
 
 /**
  * Changes beside the kernel, as root, through the same mount: so programs that embed the engine and ioctls make them.
@@ -69,7 +72,10 @@ record EngineDoor(String name, LocalVfs vfs) implements Door {
 
     @Override
     public void rename(String from, String to) throws FsException {
-        files().rename(from, to);
+        try (HeldEntry source = PathWalk.of(vfs, ROOT, Vfs.ROOT_INO, NameText.encode(from)).walk(false);
+                HeldEntry target = PathWalk.of(vfs, ROOT, Vfs.ROOT_INO, NameText.encode(to)).walk(false)) {
+            vfs.rename(ROOT, source.dir(), source.name(), target.dir(), target.name(), 0);
+        }
     }
 
     @Override
@@ -85,10 +91,10 @@ record EngineDoor(String name, LocalVfs vfs) implements Door {
     }
 
     private long ino(String path) throws FsException {
-        return new Paths(vfs).resolve(ROOT, path);
+        return files().stat(path).ino();
     }
 
     private static byte[] last(String path) {
-        return Paths.bytes(Walk.last(path));
+        return NameText.encode(Walk.last(path));
     }
 }

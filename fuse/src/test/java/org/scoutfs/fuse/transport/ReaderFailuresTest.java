@@ -98,6 +98,7 @@ class ReaderFailuresTest {
                 8,
                 false,
                 host.clock(),
+                host.threads(),
                 new Counters()) {
             @Override
             void start(Reader reader) {

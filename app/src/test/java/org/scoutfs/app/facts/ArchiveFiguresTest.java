@@ -19,7 +19,7 @@ class ArchiveFiguresTest {
             new DiskState(1, 100 * MIB, new ContentSums(500 * MIB, 5 * MIB), null, new TreeSet<>());
 
     private static StoreFacts store(long bytes, long diskOnly, boolean more, long rate) {
-        return store(new ArchiveBacklog(1, 9, bytes, DiskOnly.of(diskOnly), 1, more), rate);
+        return store(new ArchiveBacklog(1, 9, bytes, DiskOnly.of(diskOnly), 1, more, false), rate);
     }
 
     private static StoreFacts store(ArchiveBacklog backlog, long rate) {
@@ -34,7 +34,7 @@ class ArchiveFiguresTest {
 
     @Test
     void whatOneStoreHasIsArchivedAndTheSlowestStoreDecidesTheTime() {
-        StoreFacts retiring = store(new ArchiveBacklog(1, 0, 0, null, 0, false), 0);
+        StoreFacts retiring = store(new ArchiveBacklog(1, 0, 0, null, 0, false, false), 0);
         StoreFacts added = store(600 * MIB, 20 * MIB, false, MIB);
         ArchiveFigures figures = of(retiring, added, store(20 * MIB, 20 * MIB, false, 10 * MIB));
 
@@ -54,7 +54,7 @@ class ArchiveFiguresTest {
 
     @Test
     void figuresFromASampleSaySo() {
-        ArchiveFigures figures = of(store(new ArchiveBacklog(1, 5000, 20 * MIB, 1), MIB));
+        ArchiveFigures figures = of(store(new ArchiveBacklog(1, 5000, 20 * MIB, DiskOnly.of(20 * MIB), 1, false, false), MIB));
 
         assertThat(figures.contentsText()).startsWith("about 25 MiB on disk only, about 75 MiB archived");
     }

@@ -16,7 +16,9 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
+import org.scoutfs.archive.status.Rates;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.counter.Trouble;
@@ -213,7 +215,7 @@ class ProblemTest {
         DiskState disk =
                 new DiskState(FSID, 0, null, new SpaceOffer(60, 1, 1, true, obstacle), new TreeSet<>(Set.of("111111")));
         StoreFacts store =
-                new StoreFacts("/cold", new ArchiveProgress(FSID, agent), new ArchiveBacklog(FSID, 0, 0, 0), disk);
+                new StoreFacts("/cold", new ArchiveProgress(0, FSID, agent, Map.of(), null, null, null, Rates.NONE, null), new ArchiveBacklog(FSID, 0, 0, DiskOnly.of(0), 0, false, false), disk);
         return Problem.of(readMounts(), List.of(store), 0);
     }
 
@@ -234,7 +236,7 @@ class ProblemTest {
     @Test
     void anAgentIsNotCalledDeadWhileTheMetadataDeviceIsFull() throws Exception {
         mount("f.a.r.a", "127.0.0.1:42000", "metadata_full 1\n", SOUND_VOLUME);
-        StoreFacts store = new StoreFacts("/cold", new ArchiveProgress(1, ArchiveProgress.Agent.MISSING), null, null);
+        StoreFacts store = new StoreFacts("/cold", new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, null, Rates.NONE, null), null, null);
 
         assertThat(Problem.of(readMounts(), List.of(store), 0).getLast().advice())
                 .startsWith("first make room on the metadata device");
@@ -249,7 +251,7 @@ class ProblemTest {
                 "/cold/store: Connection timed out",
                 "cannot read store: s3.example answers with status 504")) {
             ArchiveProgress reported =
-                    new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.STORE, reason));
+                    new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.STORE, reason), null, null, null, Rates.NONE, null);
             List<StoreFacts> stores = List.of(
                     new StoreFacts("/cold", reported, null, null), TestFacts.failed("/cold", new IOException(reason)));
             assertThat(Problem.of(List.of(), stores, 0))
@@ -265,7 +267,7 @@ class ProblemTest {
     void aStoreThatHasMissedARestoreOnlyAsksForItsAdoption() {
         Map<ArchiveTrouble, String> troubles = Map.of(ArchiveTrouble.UNADOPTED, "why", ArchiveTrouble.STORE, "old");
         StoreFacts store =
-                new StoreFacts("/cold", new ArchiveProgress(1, ArchiveProgress.Agent.MISSING, troubles), null, null);
+                new StoreFacts("/cold", new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, troubles, null, null, null, Rates.NONE, null), null, null);
 
         assertThat(Problem.of(List.of(), List.of(store), 0))
                 .extracting(Problem::advice)
@@ -280,7 +282,7 @@ class ProblemTest {
         }
         all.remove(ArchiveTrouble.UNADOPTED);
         StoreFacts store =
-                new StoreFacts("/tape", new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING, all), null, null);
+                new StoreFacts("/tape", new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, null, Rates.NONE, null), null, null);
 
         List<Problem> problems = Problem.of(List.of(), List.of(store), 0);
 
@@ -312,8 +314,8 @@ class ProblemTest {
                         "ScoutfsArchiveStoreDown");
         StoreFacts late = new StoreFacts(
                 "late",
-                new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
-                new ArchiveBacklog(1, 5, 10, 1_000),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null),
+                new ArchiveBacklog(1, 5, 10, DiskOnly.of(10), 1_000, false, false),
                 null);
         assertThat(Problem.of(List.of(), List.of(late), 1_000 + 6 * 3600)).isEmpty();
         assertThat(Problem.of(List.of(), List.of(late), 1_001 + 6 * 3600))

@@ -9,12 +9,13 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskOnly;
+import org.scoutfs.archive.status.Rates;
 
 class StoreFactsTest {
     private static String text(long files, boolean more) {
         return text(
-                new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
-                new ArchiveBacklog(1, files, 10 * files, DiskOnly.NONE, 100, more));
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null),
+                new ArchiveBacklog(1, files, 10 * files, DiskOnly.NONE, 100, more, false));
     }
 
     private static String text(ArchiveProgress progress, ArchiveBacklog backlog) {
@@ -38,9 +39,9 @@ class StoreFactsTest {
 
     @Test
     void aStoreWithDamageOrOfWhichNothingIsKnownIsNotCalledWhole() {
-        ArchiveBacklog none = new ArchiveBacklog(1, 0, 0, 0);
+        ArchiveBacklog none = new ArchiveBacklog(1, 0, 0, DiskOnly.of(0), 0, false, false);
         ArchiveProgress damaged =
-                new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a"));
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a"), null, null, null, Rates.NONE, null);
         assertThat(text(damaged, none)).contains("not known to be whole");
         assertThat(new StoreFacts("store", null, none, null).backlogText().orNull())
                 .isNull();
@@ -50,7 +51,7 @@ class StoreFactsTest {
     void aStoreThatLacksReleasedFilesIsAProblem() {
         StoreFacts filling = new StoreFacts(
                 "/mnt/new",
-                new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null),
                 new ArchiveBacklog(1, 1, 10, DiskOnly.NONE, 100, false, true),
                 null);
         assertThat(Problem.of(List.of(), List.of(filling), 160))
@@ -62,7 +63,7 @@ class StoreFactsTest {
     void aStoreNamesItsVolumeAlsoInAdvice() {
         StoreFacts damaged = new StoreFacts(
                 "/mnt/cold",
-                new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a")),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a"), null, null, null, Rates.NONE, null),
                 null,
                 null);
 

@@ -14,6 +14,8 @@ import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView.Access;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
+import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -33,7 +35,7 @@ class StoreTableTest {
                     null,
                     Rates.NONE,
                     new ArchiveStore.Space(8L << 40, 3L << 40)),
-            new ArchiveBacklog(7, 0, 0, 0),
+            new ArchiveBacklog(7, 0, 0, DiskOnly.of(0), 0, false, false),
             null);
 
     private static List<String> lines(StoreFacts store) {
@@ -112,8 +114,8 @@ class StoreTableTest {
 
     @Test
     void showsTheProgressOfARetirement() {
-        assertThat(retiring(new StoreMarks("40 %", NOW))).contains("  old: retiring into new for 10 minutes; 40 %");
-        assertThat(retiring(new StoreMarks("40 %", NOW - 300))).anyMatch(line -> line.endsWith("as of 5 minutes ago"));
+        assertThat(retiring(new StoreMarks("40 %", NOW, ProtectionCheck.NONE))).contains("  old: retiring into new for 10 minutes; 40 %");
+        assertThat(retiring(new StoreMarks("40 %", NOW - 300, ProtectionCheck.NONE))).anyMatch(line -> line.endsWith("as of 5 minutes ago"));
         assertThat(retiring(StoreMarks.NONE)).anyMatch(line -> line.contains("retire' is not running"));
     }
 

@@ -19,9 +19,11 @@ import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.ProtectionCheck;
+import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.storage.KeptVersions.Protection;
 import org.scoutfs.common.mounts.MountFacts;
@@ -74,14 +76,14 @@ class StoresTest {
             if (!sound.join()) {
                 throw new IOException("down");
             }
-            return new ArchiveProgress(1, ArchiveProgress.Agent.RUNNING);
+            return new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null);
         }
 
         @Override
         ArchiveBacklog backlog(Stores.Target target, Map<Long, String> mountPoints) throws FsException {
             beforeBacklog.run();
             volumes = mountPoints;
-            return new ArchiveBacklog(1, 0, 0, 0);
+            return new ArchiveBacklog(1, 0, 0, DiskOnly.of(0), 0, false, false);
         }
 
         @Override

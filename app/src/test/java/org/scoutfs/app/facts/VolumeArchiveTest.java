@@ -11,6 +11,7 @@ import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.rules.RuleStores;
+import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.StoreMarks;
 
 /** What waits for the administrator is a problem of the volume, with the command that ends it. */
@@ -57,7 +58,7 @@ class VolumeArchiveTest {
         ArchiveSettings settings = ArchiveSettings.NONE.with(RETIRING);
 
         assertAdvises(problems(settings, Map.of()), "store retire -p /mnt/a cold");
-        assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1)))).isEmpty();
+        assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1, ProtectionCheck.NONE)))).isEmpty();
     }
 
     @Test

@@ -19,40 +19,25 @@ final class HeapWatch {
      */
     private static final long MIN_GARBAGE_BYTES = 128L << 20;
 
-    private static final long SINGLE_RUN_GARBAGE_BYTES = 192L << 20;
-
     /** An agent takes hours to gather that much in the old generation, and would seem to leak all the while. */
     static final long MAX_POLLS = 5 * 60_000 / POLL_MS;
 
     private final LongSupplier usedBytes;
     private final Runnable collect;
-    private final long minGarbageBytes;
     /** The most that a collection has left, since the last one that was due by time. */
     private long liveBytes;
 
     private long polls;
 
     HeapWatch(LongSupplier usedBytes, Runnable collect) {
-        this(usedBytes, collect, MIN_GARBAGE_BYTES);
-    }
-
-    private HeapWatch(LongSupplier usedBytes, Runnable collect, long minGarbageBytes) {
-        this.minGarbageBytes = minGarbageBytes;
         this.usedBytes = usedBytes;
         this.collect = collect;
     }
 
-    /**
-     * Watches until the process ends.
-     *
-     * @param singleRun whether the process ends with its work, and so may take more memory to be faster
-     */
-    static void start(boolean singleRun) {
+    /** Watches until the process ends. */
+    static void start() {
         Runtime runtime = Runtime.getRuntime();
-        HeapWatch watch = new HeapWatch(
-                () -> runtime.totalMemory() - runtime.freeMemory(),
-                System::gc,
-                singleRun ? SINGLE_RUN_GARBAGE_BYTES : MIN_GARBAGE_BYTES);
+        HeapWatch watch = new HeapWatch(() -> runtime.totalMemory() - runtime.freeMemory(), System::gc);
         Thread.ofPlatform().name("heap-watch").daemon().start(watch::loop);
     }
 
@@ -70,7 +55,7 @@ final class HeapWatch {
     void poll() {
         polls++;
         // A collection takes longer with more live objects, so a large heap waits for more garbage.
-        long garbageBytes = Math.max(minGarbageBytes, liveBytes / 2);
+        long garbageBytes = Math.max(MIN_GARBAGE_BYTES, liveBytes / 2);
         if (polls == MAX_POLLS || usedBytes.getAsLong() > liveBytes + garbageBytes) {
             collect.run();
             // Memory that the heap has needed lately stays resident, so a lower limit would only add collections.

@@ -5,7 +5,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.util.Arrays;
-import java.util.List;
 import org.scoutfs.app.requestfiles.CommandLines;
 import org.scoutfs.common.command.BuildVersion;
 import org.scoutfs.common.command.EmptyWords;
@@ -48,7 +47,7 @@ public final class Main implements Runnable, CommandLines {
     /** A successful command just returns: {@code System.exit} would first load the whole logging library (100 ms). */
     public static void main(String[] args) {
         if (args.length > 0 && args[0].equals("archive")) {
-            HeapWatch.start(List.of(args).contains("--once"));
+            HeapWatch.start();
         }
         String[] words = ProcessText.arguments(args);
         CommandLine line = commandLineFor(words);

@@ -36,12 +36,6 @@ final class UserFiles {
 
     private static final int ANSWER_BYTES = 1 << 20;
 
-    /**
-     * The mount commits once for each answer to a change, and the agent waits meanwhile. So the answers of a walk grow
-     * to this size, which holds about 15,000 files. The first one is small, so that the agent can begin.
-     */
-    private static final int MAX_ANSWER_BYTES = 4 << 20;
-
     private static final int MAX_BATCH_CHARS = 1 << 20;
 
     /** A longer path is not put into a batch, but opened by itself. */
@@ -67,7 +61,7 @@ final class UserFiles {
     private final BulkOrder order;
     private final long argument;
     private final Visitor visitor;
-    private MemorySegment out = Arena.ofAuto().allocate(ANSWER_BYTES);
+    private final MemorySegment out = Arena.ofAuto().allocate(ANSWER_BYTES);
     private final List<String> batch = new ArrayList<>();
     private long batchChars;
 
@@ -218,9 +212,6 @@ final class UserFiles {
                 }
             }
             request = request.after(answer);
-            if (order.changes() && !request.isEmpty() && out.byteSize() < MAX_ANSWER_BYTES) {
-                out = Arena.ofAuto().allocate(2 * out.byteSize());
-            }
         }
     }
 

@@ -77,8 +77,6 @@ final class AuditLog {
             "--set",
             "archive verify",
             "--repair",
-            "archive run",
-            "--store",
             "archive settings",
             "(?!--(path|json)$).*",
             "archive store set",

@@ -225,9 +225,9 @@ public enum Alert {
     FILE_LOCKS_LOCAL(
             Severity.WARNING,
             "file locks do not hold across hosts",
-            "{on the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this program and"
+            "on the hosts that 'scoutfs status' names under 'locks', unmount and mount again with this program and"
                     + " without file_locks=local. Until then, do not let programs there share locked files with other"
-                    + " hosts}",
+                    + " hosts",
             "If only other mounts have local locks, the alert comes when a program on this one locks a file, and ends"
                     + " an hour after the last lock."),
     FILE_LOCKS_REFUSED(
@@ -316,7 +316,7 @@ public enum Alert {
             Severity.WARNING,
             "the archive waits for a decision",
             "{run 'scoutfs status', which says what to decide and how}",
-            "Releases are held up for lack of copies, a setting from before an upgrade is not confirmed, or a"
+            "Releases are held up for lack of copies, a setting is not confirmed, or a"
                     + " retirement has stopped."),
     ARCHIVE_KEY_UNCONFIRMED(
             Severity.WARNING,

@@ -16,7 +16,6 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.tape.status.TapeProgress;
-import org.scoutfs.common.mounts.LockReach;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.OpenVolumeAcceptance;
 import org.scoutfs.common.system.HostName;
@@ -266,11 +265,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case INPUT_OUTPUT_ERROR -> Alert.INPUT_OUTPUT_ERRORS.problem(where, reason, ", the last one");
             case LOST_CHANGES -> Alert.LOST_CHANGES.problem(where, reason);
             case RESTARTED -> Alert.DAEMON_RESTARTED.problem(where, reason);
-            case FILE_LOCKS ->
-                LockReach.of(mount).needsNewMount()
-                        ? Alert.FILE_LOCKS_LOCAL.problem(
-                                where, reason, "unmount it and mount it again; 'scoutfs restart' is not enough")
-                        : Alert.FILE_LOCKS_LOCAL.problem(where, "").withReasonOfDaemon(reason);
+            case FILE_LOCKS -> Alert.FILE_LOCKS_LOCAL.problem(where, "").withReasonOfDaemon(reason);
             case FILE_LOCKS_REFUSED -> Alert.FILE_LOCKS_REFUSED.problem(where, reason);
             case NO_SPACE ->
                 Alert.DATA_FULL

@@ -108,7 +108,7 @@ public record VolumeArchive(
         }
         if (settings.wantsMinCopiesDecision()) {
             open.add(new Decision(
-                    "files are released onto one copy, as before the upgrade",
+                    "files are released onto one copy, and nobody has confirmed that",
                     "add a store with 'scoutfs archive store add', or accept one copy with 'scoutfs archive settings"
                             + " -p MOUNT --min-copies 1'"));
         }

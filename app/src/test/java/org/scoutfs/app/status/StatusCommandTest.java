@@ -118,10 +118,9 @@ class StatusCommandTest {
                 .contains(" 10.0.0.3 has local locks: it runs the kernel module")
                 .doesNotContain("one:/mnt/a");
 
-        Files.writeString(mount.resolve("file_locks"), "reach kernel\nlocal 1\n");
-        Files.writeString(mount.resolve("troubles"), "file_locks the kernel keeps them\n");
+        Files.writeString(mount.resolve("troubles"), "file_locks a mount keeps them\n");
         assertThat(status().exitCode()).isOne();
-        assertThat(status().out()).contains("the kernel keeps them\n         unmount it and mount it again", "two:");
+        assertThat(status().out()).contains("a mount keeps them\n         on the hosts that", "two:");
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.TestFacts;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -191,7 +192,7 @@ public class TapeStoreStatusTest {
                                 new StoreFacts(
                                         "/warm",
                                         ArchiveProgress.of(place.toString()),
-                                        new ArchiveBacklog(7, 0, 0, 0),
+                                        new ArchiveBacklog(7, 0, 0, DiskOnly.of(0), 0, false, false),
                                         null))
                         .getFirst()
                         .lines());

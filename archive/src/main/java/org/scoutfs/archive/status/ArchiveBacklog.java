@@ -71,17 +71,6 @@ public record ArchiveBacklog(
     static final int MAX_FILES = 100_000;
     private static final int BATCH = 1000;
 
-    /** Creates a backlog without released files. */
-    public ArchiveBacklog(
-            long fsid, long files, long bytes, @Nullable DiskOnly diskOnly, long oldestSeconds, boolean more) {
-        this(fsid, files, bytes, diskOnly, oldestSeconds, more, false);
-    }
-
-    /** Creates a backlog whose files were all counted, and have no copy. */
-    public ArchiveBacklog(long fsid, long files, long bytes, long oldestSeconds) {
-        this(fsid, files, bytes, DiskOnly.of(bytes), oldestSeconds, false);
-    }
-
     /** Whether the figures are extrapolated from some of the files. */
     public boolean isEstimate() {
         return files > MAX_SAMPLES;
@@ -100,7 +89,7 @@ public record ArchiveBacklog(
         KnownStore known = ArchiveSettings.read(volume).store(store.id());
         if (known != null && known.state().isEnded()) {
             // No file waits for a store that gets no more copies.
-            return new ArchiveBacklog(volume.fsid(), 0, 0, null, 0, false);
+            return new ArchiveBacklog(volume.fsid(), 0, 0, null, 0, false, false);
         }
         long stable = volume.stableSeq();
         StorePosition position = History.position(volume, store);
@@ -139,7 +128,8 @@ public record ArchiveBacklog(
                 listed.bytes + rest.bytes,
                 requireNonNull(listed.diskOnly).plus(requireNonNull(rest.diskOnly)),
                 listed.oldestSeconds,
-                rest.more);
+                rest.more,
+                false);
     }
 
     /**
@@ -222,7 +212,8 @@ public record ArchiveBacklog(
                         ? again.oldest + changed.oldest
                         : Math.min(again.oldest, changed.oldest),
                 inos.size() >= MAX_FILES
-                        || files == 0 && Math.max(inos.size(), position.again().size()) > MAX_SAMPLES);
+                        || files == 0 && Math.max(inos.size(), position.again().size()) > MAX_SAMPLES,
+                false);
     }
 
     private static List<Long> changed(Volume volume, StorePosition position) throws FsException {
@@ -272,7 +263,8 @@ public record ArchiveBacklog(
                         .mapToLong(item -> item.ctime().seconds())
                         .min()
                         .orElse(0),
-                found.size() >= MAX_FILES);
+                found.size() >= MAX_FILES,
+                false);
     }
 
     private record Part(long files, long bytes, DiskOnly diskOnly, long oldest) {

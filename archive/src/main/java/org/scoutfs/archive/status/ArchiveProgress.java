@@ -47,27 +47,6 @@ public record ArchiveProgress(
      */
     static final long FRESH_SECONDS = 600;
 
-    public ArchiveProgress(long fsid, Agent agent) {
-        this(fsid, agent, Map.of());
-    }
-
-    public ArchiveProgress(long fsid, Agent agent, Map<ArchiveTrouble, String> troubles) {
-        this(fsid, agent, troubles, null);
-    }
-
-    public ArchiveProgress(long fsid, Agent agent, Map<ArchiveTrouble, String> troubles, @Nullable Cold cold) {
-        this(fsid, agent, troubles, cold, null);
-    }
-
-    public ArchiveProgress(
-            long fsid,
-            Agent agent,
-            Map<ArchiveTrouble, String> troubles,
-            @Nullable Cold cold,
-            @Nullable VerifyState verification) {
-        this(0, fsid, agent, troubles, cold, verification, null, Rates.NONE, null);
-    }
-
     /**
      * The cold objects that programs are waiting for. Times are Unix times, or 0 if unknown.
      *

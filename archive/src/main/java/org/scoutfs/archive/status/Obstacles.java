@@ -39,14 +39,6 @@ public record Obstacles(
         LastingCopies.@Nullable Shortage shortage) {
     private record OfStore(boolean damaged, MediumState medium) {}
 
-    public Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes) {
-        this(down, damaged, roomBytes, Map.of());
-    }
-
-    public Obstacles(Set<Long> down, Set<Long> damaged, long roomBytes, Map<Long, MediumState> media) {
-        this(down, damaged, roomBytes, media, false, null);
-    }
-
     /**
      * Asks the stores and the volume what may keep a file from being archived, staged or released.
      *

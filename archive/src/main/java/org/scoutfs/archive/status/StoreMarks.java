@@ -18,16 +18,12 @@ import org.scoutfs.format.Marks;
  * @param retirementSeconds the Unix time of that text, which outlasts a crash of the command's host
  */
 public record StoreMarks(String retirement, long retirementSeconds, ProtectionCheck protection) {
-    public static final StoreMarks NONE = new StoreMarks("", 0);
+    public static final StoreMarks NONE = new StoreMarks("", 0, ProtectionCheck.NONE);
 
     private static final System.Logger LOG = System.getLogger(StoreMarks.class.getName());
     private static final String FAMILY = Marks.PLAIN + "store.";
     private static final String RETIRING = ".retiring";
     private static final String VERSIONS = ".versions";
-
-    public StoreMarks(String retirement, long retirementSeconds) {
-        this(retirement, retirementSeconds, ProtectionCheck.NONE);
-    }
 
     /** Returns the marks of each of these stores, by its id. */
     public static Map<Long, StoreMarks> read(Volume volume, Set<Long> stores) throws FsException {

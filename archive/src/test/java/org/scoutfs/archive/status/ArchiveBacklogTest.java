@@ -39,7 +39,7 @@ class ArchiveBacklogTest {
     void countsWhatTheStoreLacks() throws Exception {
         f.volume.create(bytes(1, 100));
         f.archiver().pass(false);
-        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 0, 0, 0));
+        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 0, 0, DiskOnly.of(0), 0, false, false));
         f.clock.pass(60);
         long since = f.clock.seconds();
         long copied = f.volume.create(bytes(2, 1000));
@@ -50,7 +50,7 @@ class ArchiveBacklogTest {
         f.volume.create(bytes(3, 200));
 
         assertThat(backlog())
-                .isEqualTo(new ArchiveBacklog(f.volume.fsid(), 2, 1200, DiskOnly.of(2 * 4096), since, false));
+                .isEqualTo(new ArchiveBacklog(f.volume.fsid(), 2, 1200, DiskOnly.of(2 * 4096), since, false, false));
     }
 
     @Test
@@ -65,7 +65,7 @@ class ArchiveBacklogTest {
         assertThat(f.archiver().pass(false)).isEqualTo(1);
         f.clock.pass(60);
 
-        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 1, 300, DiskOnly.of(4096), since, false));
+        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 1, 300, DiskOnly.of(4096), since, false, false));
         f.volume.unlink(ino);
         assertThat(backlog().files()).isZero();
     }

@@ -35,7 +35,7 @@ class ArchiveProgressTest {
         assertThat(ArchiveProgress.of(dir.toString()))
                 .usingRecursiveComparison()
                 .ignoringFields("store", "space")
-                .isEqualTo(new ArchiveProgress(FSID, Agent.MISSING));
+                .isEqualTo(new ArchiveProgress(0, FSID, Agent.MISSING, Map.of(), null, null, null, Rates.NONE, null));
         assertThat(ArchiveProgress.of(dir.toString()).space())
                 .extracting(ArchiveStore.Space::sizeBytes)
                 .isEqualTo(Files.getFileStore(dir).getTotalSpace());

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.bulk.FileFacts;
 
 /** The archive beside the straight path, with real mounts and commands. */
 @Tag("slow")
@@ -164,6 +165,21 @@ class ArchiveTrustIT {
         Files.move(away, second);
         await(() -> !isOnline("two"));
         agent.stop();
+    }
+
+    @Test
+    void aVolumeThatKnowsNoStoreTakesItsOwnIntoUseAndGoesOnReleasing() throws Exception {
+        shell("echo one > one");
+        agent.archiveAndReleaseAll(120);
+        shell("setfattr -x " + FileFacts.ARCHIVE_SETTINGS + " . && echo two > two");
+        assertThat(agent.run(60, "run", "--once").output()).contains("archive store add");
+
+        Programs.scoutfs("archive", "store", "add", "-p", mount.toString(), "cold", dir + "/store");
+
+        assertThat(agent.archiveAndReleaseAll(120)).contains("has released files onto one copy");
+        assertThat(isOnline("two")).isFalse();
+        agent.succeed(120, "stage", "--all");
+        assertThat(shell("cat one two")).isEqualTo("one\ntwo\n");
     }
 
     private boolean isOnline(String name) throws Exception {

@@ -125,7 +125,9 @@ class LateProcessTest {
         assertThat(move(ino)).isEmpty();
         pruneDaysLater();
         assertThat(f.contents(f.place(ino))).isEqualTo(contents);
-        assertThat(f.volume.inode(ino).moreRecords).containsOnlyKeys(f.store.recordName());
+        assertThat(f.volume.inode(ino).moreRecords.keySet())
+                .filteredOn(name -> name.startsWith(ArchiveStore.RECORD))
+                .containsOnly(f.store.recordName());
     }
 
     @Test

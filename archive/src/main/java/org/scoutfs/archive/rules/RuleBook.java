@@ -119,12 +119,6 @@ public final class RuleBook {
         return new Batch(rules, ruled, directories);
     }
 
-    /** Returns a file with its rule, or null if the inode is gone or damaged. */
-    public @Nullable RuledFile find(long ino) throws FsException {
-        List<RuledFile> found = find(List.of(ino)).inodes;
-        return found.isEmpty() ? null : found.getFirst();
-    }
-
     /**
      * Logs a failure of one inode, so that the others can still be processed. Rethrows it if the volume is full,
      * read-only or dead.

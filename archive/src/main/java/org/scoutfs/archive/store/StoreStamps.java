@@ -47,11 +47,6 @@ public final class StoreStamps {
         return true;
     }
 
-    /** Returns the full names of all stamps. */
-    public List<String> list() throws IOException {
-        return listFrom(0);
-    }
-
     /**
      * Returns the full names of the stamps from a number on. A versioned bucket takes time for each deleted name that a
      * listing passes.

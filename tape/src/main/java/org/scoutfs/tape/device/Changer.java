@@ -46,10 +46,6 @@ public final class Changer implements Closeable {
         this.unit = new Unit(device, clock, _ -> {});
     }
 
-    public String name() {
-        return unit.device.name();
-    }
-
     public Identity identity() throws IOException {
         return Identity.of(unit);
     }

@@ -102,10 +102,6 @@ public final class WarmPlace {
         return data.store();
     }
 
-    public ObjectStorage storage() {
-        return storage;
-    }
-
     /**
      * Returns whether an agent or a restore has continued from this place's catalog. A rebuild then leaves the catalog
      * unchanged.

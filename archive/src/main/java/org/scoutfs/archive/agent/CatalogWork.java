@@ -117,11 +117,6 @@ final class CatalogWork implements AutoCloseable {
      * @return whether the catalog is up to date
      */
     boolean addState(Flush flush, BooleanSupplier until) throws InterruptedException {
-        return addState(flush, until, false);
-    }
-
-    /** @param canWait whether some changes may wait for a later state: see {@link CatalogKeeper#isDue} */
-    boolean addState(Flush flush, BooleanSupplier until, boolean canWait) throws InterruptedException {
         updateLock.lock();
         try {
             stop = until;
@@ -134,7 +129,7 @@ final class CatalogWork implements AutoCloseable {
                 }
                 return false;
             }
-            boolean current = update(flush, canWait);
+            boolean current = update(flush);
             if (current) {
                 lastProblem = "";
                 log.troubles().clearStoreFailure(store.id(), TASK);
@@ -178,7 +173,7 @@ final class CatalogWork implements AutoCloseable {
         }
     }
 
-    private boolean update(Flush flush, boolean canWait) throws FsException, IOException, InterruptedException {
+    private boolean update(Flush flush) throws FsException, IOException, InterruptedException {
         if (clock.nanoTime() - nextRebuildPollNanos >= 0) {
             rebuild |= catalog.isRebuildRequested();
             nextRebuildPollNanos = clock.nanoTime() + REBUILD_POLL_NANOS;
@@ -201,7 +196,7 @@ final class CatalogWork implements AutoCloseable {
             records = listener.records();
             read = kept.read();
         }
-        if (kept.isDue(read, canWait)) {
+        if (read == CatalogKeeper.Read.CHANGED) {
             unsaved.saveBusyNames(kept);
             work.history().confirm();
             status = status(kept.publish(), kept.costs()) + shortfallLine();
@@ -268,7 +263,6 @@ final class CatalogWork implements AutoCloseable {
                 clock,
                 new FirstState(guarded, new WholeVolume(opened)),
                 removals);
-        kept.skipUnchangedFiles();
         keeper = kept;
         kept.startAt(work.history().firstState());
         return kept;

@@ -195,9 +195,7 @@ final class StoreTasks {
     private long keepCatalog(List<StoreTasks> all) throws InterruptedException {
         threads.pause(options.catalogMs(), this::isHeld);
         if (!threads.isEnding()) {
-            // A state that is left for the agent's end would load a cartridge then.
-            boolean canWait = !store.layout().needsDrives();
-            catalog.addState(() -> awaitFlush(all), threads::isEnding, canWait);
+            catalog.addState(() -> awaitFlush(all), threads::isEnding);
             mergeDue = true;
             threads.wake();
         }

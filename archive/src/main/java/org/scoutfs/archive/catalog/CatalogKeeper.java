@@ -30,19 +30,12 @@ public final class CatalogKeeper implements AutoCloseable {
     private static final int READS = 10;
     private static final long ROOT = 1;
 
-    /**
-     * This many {@link UnchangedFiles} make a state due, because a search for deleted files reads all changes since the
-     * seq of the latest state.
-     */
-    private static final int MAX_SKIPPED_FILES = 10_000;
-
     private final Catalog catalog;
     private final VolumeChanges changes;
     private final HostClock clock;
     private final @Nullable FirstState first;
     private final @Nullable RemovalIndexer removals;
     private final RunDigests digests = new RunDigests();
-    private @Nullable UnchangedFiles files;
     private final ReentrantLock publishing = new ReentrantLock();
     /**
      * The latest state, or null if it must be read from the catalog. Changed only while {@link #publishing} is held.
@@ -70,7 +63,6 @@ public final class CatalogKeeper implements AutoCloseable {
     private int firstState;
     private long readSeconds;
     private boolean changed;
-    private int skippedFiles;
     private long seq;
     private long states;
     private long records;
@@ -106,14 +98,6 @@ public final class CatalogKeeper implements AutoCloseable {
         this.clock = clock;
     }
 
-    /**
-     * From now on, a file that was only released, staged or marked may keep its record. That has the counters, the seq
-     * and the numbers of online and offline blocks of an earlier moment.
-     */
-    public void skipUnchangedFiles() {
-        files = new UnchangedFiles();
-    }
-
     /** Returns the costs so far. Any thread may call it. */
     public Costs costs() {
         return costs;
@@ -141,17 +125,7 @@ public final class CatalogKeeper implements AutoCloseable {
      *     then continues
      */
     public @Nullable CatalogState update() throws FsException, IOException {
-        return isDue(read(), false) ? publish() : null;
-    }
-
-    /**
-     * Returns whether to publish what was just read.
-     *
-     * @param canWait whether files that were only released, staged or marked may wait for a later state. They must not
-     *     after the last read, because the next keeper would take them for changed
-     */
-    public boolean isDue(Read read, boolean canWait) {
-        return read == Read.CHANGED || read == Read.UNCHANGED && skippedFiles > 0 && !canWait;
+        return read() == Read.CHANGED ? publish() : null;
     }
 
     /** The result of reading the volume's changes. */
@@ -175,7 +149,7 @@ public final class CatalogKeeper implements AutoCloseable {
                 CommittedCatalog.Progress progress;
                 if (first != null && latest == null && seq == 0) {
                     // A read that begins again may drop the segments that the one before has written.
-                    forgetRecords();
+                    digests.clear();
                     progress = first.read(to, visitor);
                 } else {
                     progress = changes.read(seq, visitor);
@@ -197,9 +171,6 @@ public final class CatalogKeeper implements AutoCloseable {
 
     /** Replaces a record that {@link #read} has found, before the state is published. */
     public void replace(CatalogRecord record) throws IOException {
-        if (files != null) {
-            files.forget(record.ino());
-        }
         Objects.requireNonNull(open).add(record);
     }
 
@@ -221,7 +192,7 @@ public final class CatalogKeeper implements AutoCloseable {
     private CatalogUpdate begin() throws FsException, IOException {
         CatalogState base = latest;
         if (base == null) {
-            forgetRecords();
+            digests.clear();
 
             base = soundBase();
             changed = base == null;
@@ -235,14 +206,6 @@ public final class CatalogKeeper implements AutoCloseable {
         }
         open = catalog.update(base);
         return open;
-    }
-
-    private void forgetRecords() {
-        digests.clear();
-        if (files != null) {
-            files.clear();
-        }
-        skippedFiles = 0;
     }
 
     /** Returns the latest state, or null if there is none, it belongs to an earlier history, or it cannot be read. */
@@ -289,7 +252,7 @@ public final class CatalogKeeper implements AutoCloseable {
      */
     private CatalogUpdate beginWithoutBase() throws IOException {
         close();
-        forgetRecords();
+        digests.clear();
         changed = true;
         seq = 0;
         open = catalog.update(null);
@@ -310,9 +273,6 @@ public final class CatalogKeeper implements AutoCloseable {
         } else if ((record.kind() == Kind.VOLUME || record.kind() == Kind.ENTRIES && record.value().length > 0)
                 && digests.isSame(record)) {
             same++;
-        } else if (record.kind() == Kind.INODE && files != null && files.isSame(record)) {
-            same++;
-            changed |= ++skippedFiles >= MAX_SKIPPED_FILES;
         } else {
             // A record of directory entries that is empty is added even if unchanged: a merge may have dropped it, and
             // it may be needed again.
@@ -346,7 +306,6 @@ public final class CatalogKeeper implements AutoCloseable {
         update.close();
         open = null;
         changed = false;
-        skippedFiles = 0;
         states++;
         if (first != null) {
             first.finish();

@@ -7,10 +7,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import org.scoutfs.catalog.CatalogView;
 import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.catalog.RandomChanges;
@@ -30,13 +28,11 @@ class KeptVolumeTest {
     private static final int PORT = 27917;
     private static final long BYTES = 64L << 30;
     private static final long SEED = 50;
-    private static final Pattern BLOCKS = Pattern.compile("\\d+, (\\d+), (\\d+), (\\d+)]");
 
     private final CatalogFixture clock = new CatalogFixture();
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyStateHasWhatTheMountShowed(boolean skipsFiles) throws Exception {
+    @Test
+    void everyStateHasWhatTheMountShowed() throws Exception {
         MemoryDevice meta = MemoryDevice.create("meta", BYTES);
         MemoryDevice data = MemoryDevice.create("data", BYTES);
         for (MkfsImage.Write write : MkfsImage.of(new MkfsParameters(
@@ -62,9 +58,6 @@ class KeptVolumeTest {
                         MountOptions.parse("quorum_slot_nr=0"));
                 CommittedCatalog committed = new CommittedCatalog(host, meta);
                 CatalogKeeper keeper = new CatalogKeeper(catalog, committed::read, clock)) {
-            if (skipsFiles) {
-                keeper.skipUnchangedFiles();
-            }
             for (int round = 0; round < 40; round++) {
                 for (int i = 0; i < 200; i++) {
                     changes.change(mount.vfs());
@@ -81,20 +74,7 @@ class KeptVolumeTest {
         for (Map.Entry<CatalogState, Map<String, String>> state : shown.entrySet()) {
             CatalogView view = new CatalogView();
             catalog.source(state.getKey()).forEach(view);
-            assertThat(skipsFiles ? withAllBlocks(view.tree()) : view.tree())
-                    .isEqualTo(skipsFiles ? withAllBlocks(state.getValue()) : state.getValue());
+            assertThat(view.tree()).isEqualTo(state.getValue());
         }
-    }
-
-    /**
-     * The last numbers of an inode are its seq, data version, online and offline blocks. This drops the seq, and adds
-     * the blocks.
-     */
-    private static Map<String, String> withAllBlocks(Map<String, String> tree) {
-        Map<String, String> all = new TreeMap<>(tree);
-        all.replaceAll((_, words) -> BLOCKS.matcher(words)
-                .replaceFirst(last ->
-                        last.group(1) + ", " + (Long.parseLong(last.group(2)) + Long.parseLong(last.group(3))) + "]"));
-        return all;
     }
 }

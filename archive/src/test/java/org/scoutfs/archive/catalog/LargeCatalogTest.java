@@ -66,7 +66,6 @@ class LargeCatalogTest {
             try (changes;
                     CatalogKeeper keeper =
                             new CatalogKeeper(catalog, changes, v.clock(), new FirstState(catalog, this, 20), null)) {
-                keeper.skipUnchangedFiles();
                 keeper.startAt(Integer.MAX_VALUE);
                 return Objects.requireNonNull(keeper.update());
             }

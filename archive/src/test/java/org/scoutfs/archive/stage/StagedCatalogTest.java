@@ -24,7 +24,7 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.SimpleCredentials;
 import org.scoutfs.vfs.Vfs;
 
-/** What staging and releasing cost the catalog, and that it misses no other change beside them. */
+/** The catalog misses no change of a file that is staged or released at the same time. */
 class StagedCatalogTest {
     private final RecallFixture f;
     private final Catalog catalog;
@@ -46,7 +46,6 @@ class StagedCatalogTest {
             f.volume.sync();
             try (CommittedChanges changes = Objects.requireNonNull(f.volume.changes());
                     CatalogKeeper keeper = new CatalogKeeper(catalog, changes, f.node.host.clock())) {
-                keeper.skipUnchangedFiles();
                 assertThat(keeper.update()).isNotNull();
                 steps.run(keeper, files);
             }
@@ -65,26 +64,6 @@ class StagedCatalogTest {
                 catalog.lookup(Objects.requireNonNull(state)).inode(ino));
     }
 
-    @Test
-    void stagingAndReleasingWriteNoRecordsAndNoStateBeforeTheLastOne() throws Exception {
-        run((keeper, files) -> {
-            long records = keeper.costs().records();
-            stage(files);
-            assertThat(keeper.isDue(keeper.read(), true)).isFalse();
-            f.release(files.getFirst());
-            f.volume.sync();
-            assertThat(keeper.isDue(keeper.read(), true)).isFalse();
-
-            CatalogState last = Objects.requireNonNull(keeper.update());
-
-            assertThat(keeper.costs().records()).isEqualTo(records);
-            assertThat(last.seq())
-                    .isGreaterThanOrEqualTo(f.facts(files.getFirst()).metaSeq());
-            assertThat(inState(last, files.getLast()).item().size()).isEqualTo(100);
-            assertThat(keeper.update()).isNull();
-        });
-    }
-
     /** Records and pins leave the ctime alone. */
     @ParameterizedTest
     @ValueSource(strings = {"user.note", "scoutfs.hide.archive.other", "scoutfs.hide.indx.mark.pin.242.1"})
@@ -94,7 +73,7 @@ class StagedCatalogTest {
             int before = inState(catalog.latest(), ino).xattrs().size();
             f.indexes().change(List.of(new AttributeChange(ino, name, "")), VolumeIndexes.Failed.THROW);
             stage(files);
-            assertThat(keeper.isDue(keeper.read(), true)).isTrue();
+            assertThat(keeper.read()).isEqualTo(CatalogKeeper.Read.CHANGED);
             assertThat(inState(keeper.publish(), ino).xattrs()).hasSize(before + 1);
 
             f.indexes().change(List.of(AttributeChange.remove(ino, name)), VolumeIndexes.Failed.THROW);
@@ -140,7 +119,7 @@ class StagedCatalogTest {
             InodeItem other = inState(catalog.latest(), ino).item();
             other.setSize(7);
             stage(files);
-            assertThat(keeper.isDue(keeper.read(), false)).isTrue();
+            assertThat(keeper.read()).isEqualTo(CatalogKeeper.Read.CHANGED);
             keeper.replace(new CatalogRecord(
                     ino, CatalogRecord.Kind.INODE, 0, CatalogInode.of(other).encode()));
             assertThat(inState(keeper.publish(), ino).item().size()).isEqualTo(7);

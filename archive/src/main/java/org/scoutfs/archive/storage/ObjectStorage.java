@@ -154,28 +154,6 @@ public interface ObjectStorage extends AutoCloseable {
     void read(String name, long position, ByteBuffer to) throws IOException;
 
     /**
-     * Fills several buffers with consecutive bytes, in one request if the storage can. Their positions do not change.
-     *
-     * @throws java.io.EOFException if the object ends before the last buffer is full
-     */
-    default void read(String name, long position, List<ByteBuffer> to) throws IOException {
-        long at = position;
-        for (ByteBuffer buffer : to) {
-            read(name, at, buffer.duplicate());
-            at += buffer.remaining();
-        }
-    }
-
-    /** Returns how many bytes fit into the buffers. */
-    static long remaining(List<ByteBuffer> buffers) {
-        long bytes = 0;
-        for (ByteBuffer buffer : buffers) {
-            bytes += buffer.remaining();
-        }
-        return bytes;
-    }
-
-    /**
      * Orders the restore of a cold object, unless one is in progress. Reading from {@link #CONTENTS} or {@link #TABLES}
      * never orders one, because a restore takes hours and is billed.
      *

@@ -90,12 +90,6 @@ record CountedStorage(
         activity.run(() -> storage.read(name, position, to));
     }
 
-    @Override
-    public void read(String name, long position, List<ByteBuffer> to) throws IOException {
-        awaitRateLimit(name, ObjectStorage.remaining(to));
-        activity.run(() -> storage.read(name, position, to));
-    }
-
     private void awaitRateLimit(String name, long bytes) throws IOException {
         if (ObjectStorage.isContents(name)) {
             links.down().awaitRateLimit(bytes);

@@ -2,7 +2,6 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /**
  * Read access to the bytes of one object. Not thread-safe, except that objects in a directory or a bucket allow
@@ -20,22 +19,6 @@ public interface ObjectBytes extends AutoCloseable {
      * @return false if the object ends before the buffer is full
      */
     boolean read(ByteBuffer to, long position) throws IOException;
-
-    /**
-     * Fills several buffers with consecutive bytes, in one request if the store can.
-     *
-     * @return false if the object ends before the last buffer is full
-     */
-    default boolean read(List<ByteBuffer> to, long position) throws IOException {
-        long at = position;
-        for (ByteBuffer buffer : to) {
-            if (!read(buffer.duplicate(), at)) {
-                return false;
-            }
-            at += buffer.remaining();
-        }
-        return true;
-    }
 
     /**
      * Checks that the contents can be read now.

@@ -7,14 +7,12 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.archive.store.ObjectFooter.Form;
-import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLink;
 
 /**
@@ -304,11 +302,6 @@ final class PackedLayout implements Layout {
         }
     }
 
-    @FunctionalInterface
-    private interface Request {
-        void send(CopyLocation.Part place) throws IOException;
-    }
-
     /**
      * Reads one copy. The end of the object, which has its table, is read first and cached, so a small file needs only
      * one request.
@@ -321,9 +314,6 @@ final class PackedLayout implements Layout {
         private ByteBuffer end = ByteBuffer.allocate(0);
         private long endAt = Long.MAX_VALUE;
         private int replacements;
-
-        /** The memory of {@link #end}, once nothing writes into it any more. */
-        private final AtomicReference<byte[]> borrowed = new AtomicReference<>(new byte[0]);
 
         Contents(CopyLocation location) throws DamagedObjectException {
             this.name = location.name();
@@ -353,11 +343,9 @@ final class PackedLayout implements Layout {
             }
             if (endAt == Long.MAX_VALUE && after > part.bytes() - END_BYTES) {
                 long bytes = part.bytes() <= ArchiveStore.PART_BYTES + END_BYTES ? part.bytes() : END_BYTES;
-                byte[] buffer = MemoryBudget.OF_PROCESS.borrow((int) bytes);
-                ByteBuffer read = ByteBuffer.wrap(buffer).slice(0, (int) bytes);
+                ByteBuffer read = ByteBuffer.allocate((int) bytes);
                 fetch(read, part.bytes() - bytes);
                 keepEnd(read.flip());
-                borrowed.set(buffer);
             }
             if (position >= endAt) {
                 to.put(end.slice((int) (position - endAt), to.remaining()));
@@ -367,25 +355,11 @@ final class PackedLayout implements Layout {
             return true;
         }
 
-        @Override
-        public boolean read(List<ByteBuffer> to, long position) throws IOException {
-            if (position < 0 || position + ObjectStorage.remaining(to) > part.bytes()) {
-                return false;
-            }
-            fetch(now -> storage.read(now.object(), now.offset() + position, to));
-            return true;
-        }
-
         private void fetch(ByteBuffer to, long position) throws IOException {
             int start = to.position();
-            fetch(now -> storage.read(now.object(), now.offset() + position, to.position(start)));
-        }
-
-        /** Sends a request to the place where the copy is now. */
-        private void fetch(Request request) throws IOException {
             part = part(follow(new CopyLocation(name, part), now -> {
                 try {
-                    request.send(now);
+                    storage.read(now.object(), now.offset() + position, to.position(start));
                     return true;
                 } catch (NoSuchFileException e) {
                     return false;
@@ -410,10 +384,6 @@ final class PackedLayout implements Layout {
         }
 
         @Override
-        public void close() {
-            // Parts that are still being fetched ahead may read other bytes now, but their results are dropped.
-            endAt = Long.MAX_VALUE;
-            MemoryBudget.OF_PROCESS.giveBack(borrowed.getAndSet(new byte[0]));
-        }
+        public void close() {}
     }
 }

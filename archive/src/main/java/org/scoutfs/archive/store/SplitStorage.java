@@ -73,11 +73,6 @@ final class SplitStorage implements ObjectStorage {
     }
 
     @Override
-    public void read(String name, long position, List<ByteBuffer> to) throws IOException {
-        of(name).read(name, position, to);
-    }
-
-    @Override
     public void orderRestore(String name) throws IOException {
         of(name).orderRestore(name);
     }

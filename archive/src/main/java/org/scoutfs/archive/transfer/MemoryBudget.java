@@ -36,14 +36,6 @@ public final class MemoryBudget {
         return true;
     }
 
-    /** Returns a new buffer. */
-    public byte[] borrow(int bytes) {
-        return new byte[bytes];
-    }
-
-    /** Leaves a buffer to the garbage collector. */
-    public void giveBack(byte[] buffer) {}
-
     synchronized void free(long bytes) {
         reservedBytes -= bytes;
     }

@@ -49,29 +49,6 @@ abstract class ObjectStorageContract {
     }
 
     @Test
-    void oneReadFillsSeveralBuffersOfAnyKind() throws IOException {
-        byte[] contents = new byte[700_000];
-        new Random(8).nextBytes(contents);
-        List<ByteBuffer> buffers = List.of(
-                ByteBuffer.allocate(100_000).position(7),
-                ByteBuffer.allocateDirect(500_001).position(1),
-                ByteBuffer.allocate(0),
-                ByteBuffer.allocate(100_000).slice(5, 90_000));
-        int first = contents.length - (int) ObjectStorage.remaining(buffers);
-        try (ObjectStorage storage = storage()) {
-            storage.put("packs/a", contents);
-
-            storage.read("packs/a", first, buffers);
-
-            ByteBuffer joined = ByteBuffer.allocate(contents.length - first);
-            buffers.forEach(buffer -> joined.put(buffer.duplicate()));
-            assertThat(joined.array()).isEqualTo(java.util.Arrays.copyOfRange(contents, first, contents.length));
-            assertThatThrownBy(() -> storage.read("packs/a", first + 1, buffers))
-                    .isInstanceOf(EOFException.class);
-        }
-    }
-
-    @Test
     void aSmallObjectKeepsTheChecksumOfItsUpload() throws IOException {
         try (ObjectStorage storage = storage();
                 ObjectStorage.Upload upload = storage.create("packs/a", 3)) {

@@ -126,7 +126,7 @@ final class ColdObjects {
     }
 
     private long readFirstByte(String name) throws IOException {
-        return bucket.withFewTries().read(name, null, 0, List.of(ByteBuffer.allocate(1)));
+        return bucket.withFewTries().read(name, null, 0, ByteBuffer.allocate(1));
     }
 
     /** An answer to HEAD leaves out the default class, which a listing names. */

@@ -5,12 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RetriedRequests;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -157,10 +155,10 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * Reads a range with one request.
      *
      * @param version null means the current one
-     * @return the number of bytes read. The positions of the buffers do not change
+     * @return the number of bytes read. The position of the buffer does not change
      */
-    long read(String object, @Nullable String version, long position, List<ByteBuffer> to) throws IOException {
-        String range = "bytes=" + position + "-" + (position + ObjectStorage.remaining(to) - 1);
+    long read(String object, @Nullable String version, long position, ByteBuffer to) throws IOException {
+        String range = "bytes=" + position + "-" + (position + to.remaining() - 1);
         return requests.send("read " + describe(object), () -> {
             try (ResponseInputStream<GetObjectResponse> input = client.getObject(request ->
                     request.bucket(bucket()).key(key(object)).versionId(version).range(range))) {
@@ -175,16 +173,13 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
         });
     }
 
-    private static long readFully(ResponseInputStream<GetObjectResponse> input, long position, List<ByteBuffer> to)
+    private static long readFully(ResponseInputStream<GetObjectResponse> input, long position, ByteBuffer to)
             throws IOException {
-        long count = 0;
-        for (ByteBuffer buffer : to) {
-            count += buffer.hasArray()
-                    ? input.readNBytes(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining())
-                    : readInPieces(input, buffer.slice());
-        }
-        if (count < ObjectStorage.remaining(to) && !endsAt(input.response(), position + count)) {
-            throw new EOFException("the answer ended after " + count + " of " + ObjectStorage.remaining(to) + " bytes");
+        long count = to.hasArray()
+                ? input.readNBytes(to.array(), to.arrayOffset() + to.position(), to.remaining())
+                : readInPieces(input, to.slice());
+        if (count < to.remaining() && !endsAt(input.response(), position + count)) {
+            throw new EOFException("the answer ended after " + count + " of " + to.remaining() + " bytes");
         }
         if (input.read() >= 0) {
             input.abort();

@@ -122,13 +122,7 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
-        read(name, position, List.of(to));
-        to.position(to.limit());
-    }
-
-    @Override
-    public void read(String name, long position, List<ByteBuffer> to) throws IOException {
-        long wanted = ObjectStorage.remaining(to);
+        long wanted = to.remaining();
         if (wanted == 0) {
             return;
         }
@@ -145,6 +139,7 @@ public final class S3Storage implements ObjectStorage {
         if (count < wanted) {
             throw new EOFException(bucket.describe(name) + " ends before " + (position + wanted));
         }
+        to.position(to.limit());
     }
 
     private IOException unreadable(String name, RefusedException refused) throws IOException {

@@ -168,7 +168,7 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
 
     private ByteBuffer start(Version version, @Nullable String id) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(COMPARED_BYTES, version.bytes()));
-        return bytes.limit((int) bucket.read(version.name(), id, 0, List.of(bytes)));
+        return bytes.limit((int) bucket.read(version.name(), id, 0, bytes));
     }
 
     /** The parts are those of the upload, so that the copy usually gets the same ETag, which the store has noted. */

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares file systems on one machine: ext4, the C pass-through file system that libfuse brings as an example, GlusterFS with one
-# brick, MooseFS with one chunk server, scoutfs, and scoutfs mounted with the options exclusive and only_root. Prints a Markdown table of ratios to ext4
+# brick, MooseFS with one chunk server, scoutfs, and scoutfs mounted with the option exclusive. Prints a Markdown table of ratios to ext4
 # with their spread, and one of how far two mounts of this build differ. Needs root.
 #
 #   bench/run peers [--quick] [--only-local | --only-ours] [--rounds N] [--no-install] [--before SCOUTFS]
@@ -224,10 +224,10 @@ fi
 ours=("scoutfs=$work/scoutfs")
 another scoutfs_again "$scoutfs" "" 42004
 # As the pass-through is mounted: no other host could have it, only the user who mounted gets in, and the kernel checks no permissions.
-another exclusive "$scoutfs" exclusive,only_root, 42001
+another exclusive "$scoutfs" exclusive, 42001
 if [[ -n $before ]]; then
     another scoutfs_before "$before" "" 42002
-    another exclusive_before "$before" exclusive,only_root, 42003
+    another exclusive_before "$before" exclusive, 42003
 fi
 contenders+=("${ours[@]}")
 

@@ -108,11 +108,6 @@ public final class ListAllocator implements BlockAllocator {
         return this;
     }
 
-    /** As above, for a transaction of which later ones know nothing. */
-    public ListAllocator reusingFreed() {
-        return reusingFreed(new FreedLately());
-    }
-
     /**
      * Takes the lowest number of the avail list's first block; ENOSPC when there is none, also if later blocks have
      * some.

@@ -105,7 +105,4 @@ public interface ArchiveContents {
      * @param errno positive
      */
     int failWaiting(long ino, long first, long last, int ops, int errno);
-
-    /** Loads some of these small files into memory, because they will be read next. They need not be pinned. */
-    default void readAhead(List<Long> inos) throws FsException {}
 }

@@ -59,15 +59,6 @@ final class LocalArchiveFiles implements ArchiveFiles {
     }
 
     @Override
-    public void readAhead(List<Long> inos) {
-        try {
-            contents().readAhead(inos);
-        } catch (FsException ignored) {
-            // The read that needs these blocks tries again, and reports it.
-        }
-    }
-
-    @Override
     public void release(OpenFile file, long offset, long length, long dataVersion) throws FsException {
         if (length == 0) {
             return;

@@ -2,9 +2,7 @@ package org.scoutfs.fuse;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,13 +28,9 @@ class BrokenMountTest {
             m.mount.logSlowOperations(() -> {
                 throw new IllegalStateException("no limit");
             });
-            long file = Long.parseLong(client.call("stat", m.path("f")).split(" ", -1)[0]);
-            Gates.Gate gate = m.vfs.gates.close("write", file);
-            CompletableFuture<String> written = client.later("pwrite", fd, 0, "text");
-            await().until(() -> gate.waiting() == 1);
-            gate.open();
+            m.vfs.waitsForDevice = true;
 
-            assertThat(Long.parseLong(written.get())).isNegative();
+            assertThat(client.number("pwrite", fd, 0, "text")).isNegative();
             assertThat(other.number("pwrite", otherFd, 0, "text")).isNegative();
             m.mount.awaitUnmounted();
             assertThat(m.failed.get()).hasMessage("no limit");

@@ -18,6 +18,7 @@ import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fs.PageFill;
 import org.scoutfs.fs.StatfsResult;
 import org.scoutfs.host.CallerThread;
+import org.scoutfs.host.WaitCause;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveQueries;
 import org.scoutfs.vfs.CacheOwner;
@@ -45,6 +46,9 @@ public class MemoryVfs implements Vfs {
 
     /** How often each file has lost contents. */
     volatile long losses;
+
+    /** Each write reports a wait. */
+    volatile boolean waitsForDevice;
 
     private final AtomicLong nextIno = new AtomicLong(2048);
     private final Object renaming = new Object();
@@ -605,6 +609,10 @@ public class MemoryVfs implements Vfs {
     public int write(OpenFile file, long offset, MemorySegment src, boolean killSuidgid) throws FsException {
         try (var _ = locks.use(file.ino())) {
             gates.pass("write", file.ino());
+            if (waitsForDevice) {
+                CallerThread.beforeBlocking();
+                CallerThread.waitFor(WaitCause.DEVICE, "the data device").close();
+            }
             MemoryNode node = node(file.ino());
             synchronized (node) {
                 if (killSuidgid) {

@@ -1,7 +1,6 @@
 package org.scoutfs.app.control;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,6 +12,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.CFunction;
+import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 
@@ -28,9 +28,7 @@ final class RunDirectory implements AutoCloseable {
     private static final int STICKY = 01000;
     private static final int LOCK_EX = 2;
     private static final int LOCK_NB = 4;
-    private static final CFunction OPEN = CFunction.ofInt("open");
     private static final CFunction FLOCK = CFunction.ofInt("flock");
-    private static final CFunction CLOSE = CFunction.ofInt("close");
 
     private final Path path;
     private final int fd;
@@ -61,7 +59,7 @@ final class RunDirectory implements AutoCloseable {
         } catch (IOException e) {
             LOG.log(System.Logger.Level.INFO, "{0} is left behind: {1}", path, Reason.of(e));
         }
-        CLOSE.call(fd);
+        Descriptors.close(fd);
     }
 
     @Override
@@ -101,13 +99,10 @@ final class RunDirectory implements AutoCloseable {
 
     /** A descriptor, or a negated errno: EAGAIN if somebody else has locked it. */
     private static int lock(Path directory) {
-        int fd;
-        try (Arena arena = Arena.ofConfined()) {
-            fd = (int) OPEN.call(arena.allocateFrom(NameText.of(directory)).address(), OpenFlags.O_CLOEXEC);
-        }
+        int fd = Descriptors.open(NameText.of(directory), OpenFlags.O_CLOEXEC);
         int result = fd < 0 ? fd : (int) FLOCK.call(fd, LOCK_EX | LOCK_NB);
         if (fd >= 0 && result < 0) {
-            CLOSE.call(fd);
+            Descriptors.close(fd);
         }
         return result < 0 ? result : fd;
     }

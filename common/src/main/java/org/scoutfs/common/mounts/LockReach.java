@@ -36,11 +36,6 @@ public record LockReach(String mountPoint, String reach, boolean local, String d
         return reach.equals("some");
     }
 
-    /** Whether its locks can hold across hosts only after it is unmounted and mounted again. */
-    public boolean needsNewMount() {
-        return reach.equals("kernel");
-    }
-
     /** For people; empty if it is not known, or the locks are local and the volume has no other mount. */
     public String words() {
         return switch (reach) {

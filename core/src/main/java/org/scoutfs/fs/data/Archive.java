@@ -134,9 +134,4 @@ final class Archive implements ArchiveContents {
     public int failWaiting(long ino, long first, long last, int ops, int errno) {
         return data.waits().fail(ino, first, last, ops, errno);
     }
-
-    @Override
-    public void readAhead(List<Long> inos) throws FsException {
-        new NeighbourReads(data).load(inos);
-    }
 }

@@ -29,9 +29,6 @@ public final class Wire {
     /** First minor version with NOTIFY_PRUNE. */
     public static final int MINOR_PRUNE = 45;
 
-    /** The kernel refuses a read with less room. */
-    public static final int MIN_READ_BYTES = 8192;
-
     /** Node id of the root. */
     public static final long ROOT_NODE = 1;
 
@@ -407,9 +404,6 @@ public final class Wire {
         public static final int FLAGS = 12;
         public static final int FLAGS2 = 16;
 
-        /** Without {@code flags2}, as kernels before 7.36 send it. */
-        public static final int SIZE_OLD = 16;
-
         public static final int SIZE = 64;
 
         private InitIn() {}
@@ -426,7 +420,6 @@ public final class Wire {
         public static final int MAX_WRITE = 20;
         public static final int TIME_GRAN = 24;
         public static final int MAX_PAGES = 28;
-        public static final int MAP_ALIGNMENT = 30;
         public static final int FLAGS2 = 32;
         public static final int REQUEST_TIMEOUT = 40;
         public static final int SIZE = 64;
@@ -440,7 +433,6 @@ public final class Wire {
         public static final int FLAGS = 8;
         public static final int CMD = 12;
         public static final int ARG = 16;
-        public static final int IN_BYTES = 24;
         public static final int OUT_BYTES = 28;
         public static final int SIZE = 32;
 
@@ -507,7 +499,6 @@ public final class Wire {
         public static final int INO = STAT + 32;
         public static final int SIZE_BYTES = STAT + 40;
         public static final int BLOCKS = STAT + 48;
-        public static final int ATTRIBUTES_MASK = STAT + 56;
         public static final int ATIME = STAT + 64;
         public static final int BTIME = STAT + 80;
         public static final int CTIME = STAT + 96;
@@ -540,22 +531,14 @@ public final class Wire {
      */
     public static final class Notify {
         public static final int INVAL_INODE = 2;
-        public static final int INVAL_ENTRY = 3;
         public static final int STORE = 4;
         public static final int RETRIEVE = 5;
-        public static final int INC_EPOCH = 8;
         public static final int PRUNE = 9;
 
         public static final int INODE_INO = 0;
         public static final int INODE_OFF = 8;
         public static final int INODE_LEN = 16;
         public static final int INODE_SIZE = 24;
-
-        public static final int ENTRY_PARENT = 0;
-        public static final int ENTRY_NAMELEN = 8;
-        public static final int ENTRY_FLAGS = 12;
-        public static final int ENTRY_NAME = 16;
-        public static final int ENTRY_EXPIRE_ONLY = 1;
 
         public static final int STORE_NODE = 0;
         public static final int STORE_OFFSET = 8;

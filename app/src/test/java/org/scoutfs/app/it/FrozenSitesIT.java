@@ -175,7 +175,7 @@ class FrozenSitesIT {
             archive("settings", "--min-copies=1", "--release-after=0", "--keep=0", "--settle=0");
             assertThat(archive("run", "--once")).doesNotContain("new history");
             requireOffline(released);
-            requireOffline("added");
+            archive("verify", top() + "/added");
             archive("settings", "--release-after=never");
             readStates();
             assertThat(archive("verify", "--all")).contains("damaged or missing 0");

@@ -48,7 +48,7 @@ final class TestVolume implements AutoCloseable {
         return create(directory, port, dataSize, "--allow-small-size");
     }
 
-    /** A new open volume, which releases without secure volumes can mount. */
+    /** A new volume that is not secure. */
     static TestVolume createOpen(Path directory, int port) throws IOException, InterruptedException {
         return create(directory, port, "64G", "--open");
     }

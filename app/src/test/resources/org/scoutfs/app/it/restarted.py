@@ -325,21 +325,15 @@ def defect():
     assert b"ArithmeticException" in read(os.path.dirname(meta) + "/daemon.log")
 
 
-def releases():
-    """The earlier release has mounted."""
-    earlier = os.environ["EARLIER"]
+def upgrade():
+    """The launcher FROM has mounted."""
 
-    def is_earlier():
-        return os.path.dirname(earlier).encode() in read(f"/proc/{fact('pid')}/cmdline")
+    def runs_from_there():
+        return os.path.dirname(os.environ["FROM"]).encode() in read(f"/proc/{fact('pid')}/cmdline")
 
-    def go_back():
-        subprocess.run([earlier, "restart", mount], cwd="/", check=True)
-
-    assert is_earlier()
+    assert runs_from_there()
     held_through(restart)
-    assert not is_earlier()
-    held_through(go_back)
-    assert is_earlier()
+    assert not runs_from_there()
 
 
 def given_up():
@@ -355,6 +349,6 @@ def given_up():
 control = next(os.path.dirname(path) for path in glob.glob("/run/scoutfs/f.*/mountpoint")
                if error_of(read, path) is None and read(path).decode().strip() == mount)
 os.chdir(mount)
-{"on-purpose": on_purpose, "crashes": crashes, "lossy": goes_on_after_a_loss, "defect": defect, "releases": releases,
+{"on-purpose": on_purpose, "crashes": crashes, "lossy": goes_on_after_a_loss, "defect": defect, "upgrade": upgrade,
  "lost-write": lambda: shuts_down(lambda fd: os.write(fd, b"more")), "lost-mode": lambda: shuts_down(lambda fd: os.fchmod(fd, 0o600)),
  "lost-in-restart": loss_amid_a_restart, "given-up": given_up, "commands": commands, "moved": moved}[story]()

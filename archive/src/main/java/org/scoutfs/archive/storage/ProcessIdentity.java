@@ -1,11 +1,11 @@
 package org.scoutfs.archive.storage;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Identifies one process among those of all hosts, so that other processes on its host can check whether it has ended.
@@ -14,10 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param start when the process started, in ticks since boot. It is needed because pids are reused.
  */
 public record ProcessIdentity(String place, long pid, String start) {
-    private static final Path PROCESSES = Path.of("/proc");
-
-    /** The index of the start time among the fields of /proc/PID/stat, counted from the state field: see proc(5). */
-    private static final int START = 19;
 
     /** Returns the identity of this process, or null if there is no /proc. */
     public static @Nullable ProcessIdentity ofThis() {
@@ -30,19 +26,15 @@ public record ProcessIdentity(String place, long pid, String start) {
     }
 
     private static String bootAndNamespace() throws IOException {
-        String boot =
-                Files.readString(PROCESSES.resolve("sys/kernel/random/boot_id")).strip();
-        String namespace = Files.readSymbolicLink(PROCESSES.resolve("self/ns/pid"))
+        String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        String namespace = Files.readSymbolicLink(ProcessFiles.path(ProcessFiles.SELF, "ns/pid"))
                 .toString()
                 .replaceAll("[^0-9]", "");
         return boot + "/" + namespace;
     }
 
     private static String start(long pid) throws IOException {
-        String line =
-                Files.readString(PROCESSES.resolve(Long.toString(pid)).resolve("stat"), StandardCharsets.ISO_8859_1);
-        // The command name, which comes before, may contain spaces and parentheses.
-        return line.substring(line.lastIndexOf(')') + 2).split(" ", -1)[START];
+        return ProcessFiles.PROC.stat(pid).get(ProcessFiles.START_TICKS);
     }
 
     public String text() {

@@ -58,6 +58,14 @@ class RecoverTest(unittest.TestCase):
     def test_reads_store_version_3(self) -> None:
         self.assertRegex(run(TOP / "release-c4b7f929-v2/store", "check")[1], r"^checked 1,817 files .* 0 problems")
 
+    def test_reads_a_store_whose_version_was_raised(self) -> None:
+        store = shutil.copytree(TOP / "release-c4b7f929-v2/store", new_directory() / "store")
+        line = (store / "store").read_text().strip().replace("archive 3", "archive 8")
+        (store / "store").write_text(f"{line} layout=objects\n")
+        self.assertRegex(run(store, "check")[1], r"^checked 1,817 files .* 0 problems")
+        (store / "store").write_text(f"{line} layout=tape\n")
+        self.assertIn("with tar", run(store, "check")[1])
+
     def test_names_the_files_of_another_store(self) -> None:
         out = new_directory()
         code, said = run(TOP / "site-a76c0c22/two", "extract", out)

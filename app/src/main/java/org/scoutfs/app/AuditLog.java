@@ -2,7 +2,6 @@ package org.scoutfs.app;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.libc.Accounts;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -128,7 +128,7 @@ final class AuditLog {
     /** The kernel keeps the user who has logged in across su and sudo. Services have none. */
     private static String loginUser() {
         try {
-            String uid = Files.readString(Path.of("/proc/self/loginuid")).strip();
+            String uid = ProcessFiles.PROC.read(ProcessFiles.SELF, "loginuid").strip();
             return uid.equals(NO_LOGIN) ? "none" : Accounts.USERS.name(Integer.parseUnsignedInt(uid));
         } catch (IOException e) {
             return "unknown";

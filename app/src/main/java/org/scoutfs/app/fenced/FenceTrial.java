@@ -27,6 +27,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.MountedClient;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.quorum.EarlierLeaders;
 
 /**
@@ -106,7 +107,7 @@ final class FenceTrial {
             own = own.getParent();
         }
         try {
-            return Files.isSameFile(own, NameText.path("/proc/" + process.pid() + "/root" + NameText.of(own)));
+            return Files.isSameFile(own, NameText.path(ProcessFiles.path(process.pid(), "root") + NameText.of(own)));
         } catch (AccessDeniedException e) {
             // It is another user's, and gets the benefit of the doubt.
             return true;

@@ -20,6 +20,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 import picocli.CommandLine;
 
 /**
@@ -51,7 +52,7 @@ final class RequestFile {
     }
 
     static int ownUid() throws IOException {
-        return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+        return ProcessFiles.uid(ProcessFiles.SELF);
     }
 
     /** @param early the request was there before the service started */

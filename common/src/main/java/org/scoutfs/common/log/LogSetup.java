@@ -10,7 +10,6 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import java.util.concurrent.Callable;
 import org.scoutfs.libc.NameText;
 import org.slf4j.LoggerFactory;
 
@@ -24,20 +23,6 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     public static void onlyProblems() {
         if (LoggerFactory.getLogger("org.scoutfs") instanceof Logger engine) {
             engine.setLevel(Level.WARN);
-        }
-    }
-
-    /** No thread logs anything while the work runs. */
-    public static <T> T silently(Callable<T> work) throws Exception {
-        if (!(LoggerFactory.getLogger("org.scoutfs") instanceof Logger engine)) {
-            return work.call();
-        }
-        Level before = engine.getLevel();
-        engine.setLevel(Level.OFF);
-        try {
-            return work.call();
-        } finally {
-            engine.setLevel(before);
         }
     }
 

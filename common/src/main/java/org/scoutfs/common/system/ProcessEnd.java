@@ -1,12 +1,10 @@
 package org.scoutfs.common.system;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Whether a process that is not our child has ended. {@link ProcessHandle} looks a few times per second, and takes one
@@ -14,12 +12,6 @@ import java.util.concurrent.TimeoutException;
  */
 public final class ProcessEnd {
     private static final long POLL_MS = 5;
-
-    /** In {@link #stat}. */
-    public static final int STATE = 0;
-
-    public static final int PARENT = 1;
-    private static final int THREADS = 17;
 
     private ProcessEnd() {}
 
@@ -43,15 +35,14 @@ public final class ProcessEnd {
     private static boolean isZombie(ProcessHandle process) {
         List<String> stat = stat(process.pid());
         return stat.isEmpty()
-                || stat.get(STATE).equals("Z") && stat.get(THREADS).equals("1");
+                || stat.get(ProcessFiles.STATE).equals("Z")
+                        && stat.get(ProcessFiles.THREADS).equals("1");
     }
 
     /** The words of /proc/PID/stat from the state on: proc(5). None if there is no such process. */
     public static List<String> stat(long pid) {
         try {
-            String line = Files.readString(Path.of("/proc", Long.toString(pid), "stat"), StandardCharsets.ISO_8859_1);
-            // the command's name before may have blanks and brackets
-            return List.of(line.substring(line.lastIndexOf(')') + 2).split(" ", -1));
+            return ProcessFiles.PROC.stat(pid);
         } catch (IOException e) {
             return List.of();
         }

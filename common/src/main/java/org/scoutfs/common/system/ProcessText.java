@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.libc.ShownText;
 
 /**
@@ -18,8 +19,8 @@ import org.scoutfs.libc.ShownText;
  * the JVM makes text as the locale says, so that names in another encoding are lost. Here they are not.
  */
 public final class ProcessText {
-    private static final Path ARGUMENTS = Path.of("/proc/self/cmdline");
-    private static final Path ENVIRONMENT = Path.of("/proc/self/environ");
+    private static final Path ARGUMENTS = ProcessFiles.path(ProcessFiles.SELF, "cmdline");
+    private static final Path ENVIRONMENT = ProcessFiles.path(ProcessFiles.SELF, "environ");
 
     private ProcessText() {}
 
@@ -58,12 +59,12 @@ public final class ProcessText {
 
     /** The words with which a process was started; none if it has ended. */
     public static List<String> commandLine(long pid) {
-        return words(Path.of("/proc", Long.toString(pid), "cmdline"));
+        return words(ProcessFiles.path(pid, "cmdline"));
     }
 
     /** The variables with which a process was started, each as {@code NAME=VALUE}; none if it has ended. */
     public static List<String> environment(long pid) {
-        return words(Path.of("/proc", Long.toString(pid), "environ"));
+        return words(ProcessFiles.path(pid, "environ"));
     }
 
     /** Each ends with a NUL. None where there is no /proc. */

@@ -10,7 +10,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.ZipInputStream;
 import org.scoutfs.block.SecretCopies;
 import org.scoutfs.common.mounts.Roster;
 import org.scoutfs.device.Access;
@@ -42,13 +41,6 @@ public final class SecretSearch {
         try (InputStream raw = Files.newInputStream(file);
                 InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
             contents = new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1);
-        }
-        if (file.toString().endsWith(".zip")) {
-            try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
-                while (zip.getNextEntry() != null) {
-                    contents += new String(zip.readAllBytes(), StandardCharsets.ISO_8859_1);
-                }
-            }
         }
         byte[] start = Arrays.copyOf(secret.bytes(), 9);
         return Stream.of(

@@ -3,6 +3,7 @@ package org.scoutfs.app.support;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -13,12 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
+import java.util.zip.GZIPOutputStream;
 import org.scoutfs.common.system.TimedCalls;
 import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
-import org.scoutfs.libc.ShownText;
 
 /**
  * The file that is made, for its owner alone. Parts are taken one after the other; one that goes on after its time was
@@ -27,6 +26,10 @@ import org.scoutfs.libc.ShownText;
 final class SupportArchive implements AutoCloseable {
     /** Of one text: the end of it. Threads, logs and the like are far smaller. */
     private static final int MAX_CHARS = 16 << 20;
+
+    private static final int BLOCK = 512;
+    private static final int NAME_BYTES = 100;
+    private static final int PREFIX_BYTES = 155;
 
     private static final Pattern SECRET = Pattern.compile(
             "((?:pass(?:word|wd|phrase)?|pwd|secret|token|credential|api.?key|private.?key)"
@@ -37,9 +40,10 @@ final class SupportArchive implements AutoCloseable {
 
     private final Path file;
     private final String folder;
+    private final long seconds;
     private final UnaryOperator<String> obscured;
     private final FileChannel channel;
-    private final ZipOutputStream zip;
+    private final GZIPOutputStream tar;
     private final List<String> report = new ArrayList<>();
 
     /** Something that is taken. What was added within its time stays. */
@@ -54,17 +58,19 @@ final class SupportArchive implements AutoCloseable {
     /**
      * @param file must not exist
      * @param folder that all files in it have above them
+     * @param seconds Unix time that all files in it have
      * @param obscured puts other words for names
      */
-    SupportArchive(Path file, String folder, UnaryOperator<String> obscured) throws IOException {
+    SupportArchive(Path file, String folder, long seconds, UnaryOperator<String> obscured) throws IOException {
         this.file = file;
         this.folder = folder;
+        this.seconds = seconds;
         this.obscured = obscured;
         this.channel = FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        this.zip = new ZipOutputStream(Channels.newOutputStream(channel));
+        this.tar = new GZIPOutputStream(Channels.newOutputStream(channel), 1 << 16);
     }
 
     /** Where a part puts its texts, until its time is over. */
@@ -129,16 +135,38 @@ final class SupportArchive implements AutoCloseable {
         String withoutLogins = LOGIN_IN_URL.matcher(end).replaceAll("taken-out");
         byte[] clean =
                 NameText.encode(obscured.apply(SECRET.matcher(withoutLogins).replaceAll("$1(taken out)")));
-        zip.putNextEntry(new ZipEntry(ShownText.of(folder + "/" + path)));
-        zip.write(clean);
+        tar.write(header(folder + "/" + path, clean.length, seconds));
+        tar.write(clean);
+        tar.write(new byte[Math.floorMod(-clean.length, BLOCK)]);
+    }
+
+    /** What stands before a regular file in the format of POSIX.1-1988, which every tar reads. */
+    private static byte[] header(String path, long size, long seconds) throws IOException {
+        String name = new String(NameText.encode(path), StandardCharsets.ISO_8859_1);
+        int slash = name.length() <= NAME_BYTES ? -1 : name.indexOf('/', name.length() - NAME_BYTES - 1);
+        if (name.length() - slash - 1 > NAME_BYTES || slash > PREFIX_BYTES) {
+            throw new IOException("too long for an archive: " + path);
+        }
+        String before = filled(name.substring(slash + 1), NAME_BYTES) + "0000600\0" + "0000000\0".repeat(2)
+                + "%011o\0%011o\0".formatted(size, seconds);
+        // type and link, magic, owners and devices, prefix
+        String after =
+                filled("0", 101) + filled("ustar\0" + "00", 88) + filled(name.substring(0, Math.max(0, slash)), 167);
+        int sum = (before + " ".repeat(8) + after).chars().sum();
+        return (before + "%06o\0 ".formatted(sum) + after).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static String filled(String text, int length) {
+        return text + "\0".repeat(length - text.length());
     }
 
     /** Completes the file, and syncs it. */
     @Override
     public synchronized void close() throws IOException {
         add("report.txt", String.join("\n", report) + "\n");
-        try (zip) {
-            zip.finish();
+        tar.write(new byte[2 * BLOCK]);
+        try (tar) {
+            tar.finish();
             channel.force(true);
         }
     }

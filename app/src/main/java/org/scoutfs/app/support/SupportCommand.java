@@ -5,7 +5,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.LocalDateTime;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "support",
         description = {
-            "Put all that a bug report needs about this host's mounts into one zip archive.",
+            "Put all that a bug report needs about this host's mounts into one archive.",
             "That is versions, options, figures, logs, locks, quorum state and threads, but no contents of files and no"
                     + " passwords. A mount that hangs costs some seconds and its own part; report.txt in the archive"
                     + " says what is missing."
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  scoutfs support",
-            "  scoutfs support --obscure -o /tmp/report.zip",
+            "  scoutfs support --obscure -o /tmp/report.tar.gz",
             "  scoutfs support --obscure=WORD      the same words on all hosts with this WORD",
             "  scoutfs support --check /dev/vg/meta --check /dev/vg/data"
         })
@@ -55,7 +55,7 @@ public final class SupportCommand extends WatchCommand {
             names = {"-o", "--output"},
             paramLabel = "FILE",
             description =
-                    "Write this file, which must not exist (default: scoutfs-support-TIME.zip in this directory).")
+                    "Write this file, which must not exist (default: scoutfs-support-TIME.tar.gz in this directory).")
     private @Nullable Path output;
 
     @Option(
@@ -79,10 +79,11 @@ public final class SupportCommand extends WatchCommand {
         check(
                 devices.isEmpty() || devices.size() == 2,
                 "--check is needed twice: for the metadata and the data device");
-        String name = "scoutfs-support-" + TIME.format(LocalDateTime.now(ZoneId.systemDefault()));
-        Path file = output == null ? Path.of(name + ".zip") : output;
+        Instant now = Instant.now();
+        String name = "scoutfs-support-" + TIME.format(now.atZone(ZoneId.systemDefault()));
+        Path file = output == null ? Path.of(name + ".tar.gz") : output;
         List<MountFacts> mounts = new MountReader(run, List.of(), TIMEOUT_MS).read();
-        SupportArchive archive = create(file, name, mounts);
+        SupportArchive archive = create(file, name, now.getEpochSecond(), mounts);
         boolean complete = false;
         try {
             for (Part part : parts(mounts)) {
@@ -102,9 +103,9 @@ public final class SupportCommand extends WatchCommand {
         }
     }
 
-    private SupportArchive create(Path file, String name, List<MountFacts> mounts) throws FsException {
+    private SupportArchive create(Path file, String name, long seconds, List<MountFacts> mounts) throws FsException {
         try {
-            return new SupportArchive(file, name, words(mounts));
+            return new SupportArchive(file, name, seconds, words(mounts));
         } catch (FileAlreadyExistsException e) {
             throw new FsException(Errno.EEXIST, "'" + NameText.of(file) + "' exists: name another file with -o", e);
         } catch (IOException e) {

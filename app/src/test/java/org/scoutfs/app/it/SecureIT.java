@@ -116,7 +116,7 @@ class SecureIT {
                     .anyMatch(line -> line.contains(place) && line.endsWith(", secure"));
             scoutfs("archive", "store", "add", "-p", place, "store", store);
             scoutfs("archive", "run", "-p", place, "--once");
-            Path support = dir.resolve("support.zip");
+            Path support = dir.resolve("support.tar.gz");
             Programs.scoutfs("support", "-o", support.toString());
 
             Path printed = Files.writeString(dir.resolve("printed"), Programs.scoutfs("print", meta));

@@ -3,8 +3,6 @@ package org.scoutfs.app.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -46,21 +44,18 @@ class SupportCommandTest {
     /** As any tar finds it. */
     private Path unpacked(Path file) throws Exception {
         Path to = Files.createDirectory(dir.resolve(file.getFileName() + ".d"));
-        try (FileSystem zip = FileSystems.newFileSystem(file);
-                Stream<Path> entries = Files.walk(zip.getPath("/"))) {
-            for (Path entry : entries.filter(Files::isRegularFile).toList()) {
-                Path copy = to.resolve(entry.subpath(1, entry.getNameCount()).toString());
-                Files.createDirectories(copy.getParent());
-                Files.copy(entry, copy);
-            }
-        }
+        assertThat(new ProcessBuilder("tar", "-xzf", file.toString(), "-C", to.toString(), "--strip-components=1")
+                        .inheritIO()
+                        .start()
+                        .waitFor())
+                .isZero();
         return to;
     }
 
     @Test
     void hasFiguresAndLogsButNoPasswordsAndReplacesNothing() throws Exception {
         mount();
-        Path file = dir.resolve("report.zip");
+        Path file = dir.resolve("report.tar.gz");
         InProcess.Result result = support(file);
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out()).contains("taken      versions", "wrote " + file);
@@ -86,8 +81,8 @@ class SupportCommandTest {
     @Test
     void sameNameHasTheSameOtherWord() throws Exception {
         mount();
-        Path one = dir.resolve("one.zip");
-        Path two = dir.resolve("two.zip");
+        Path one = dir.resolve("one.tar.gz");
+        Path two = dir.resolve("two.tar.gz");
         assertThat(support(one, "--obscure=word").exitCode()).isZero();
         assertThat(support(two, "--obscure=word").exitCode()).isZero();
 
@@ -119,7 +114,7 @@ class SupportCommandTest {
                         .start()
                         .waitFor())
                 .isZero();
-        Path file = dir.resolve("report.zip");
+        Path file = dir.resolve("report.tar.gz");
         assertThat(support(file).exitCode()).isZero();
         assertThat(unpacked(file).resolve("host/versions.txt")).isRegularFile();
     }

@@ -85,7 +85,7 @@ says 'protects its versions less'
 archive verify --all
 archive store list
 says 'far: .*cannot delete versions'
-scoutfs support --output support.zip
+scoutfs support --output support.tar.gz
 before=$(date +%s)
 while (($(date +%s) == before)); do sleep 0.1; done
 
@@ -141,8 +141,7 @@ for command in 'settings --keep-past 0' prune 'store add' restore; do
     says "scoutfs.*login_user=$login uid=0 .*command=scoutfs archive $command"
 done
 fails says 'store list\|dry-run'
-python3 -m zipfile -e support.zip unpacked
-find unpacked -type f -exec cat {} + > support
+tar -xOf support.tar.gz > support
 fails grep -qiF "$(grep ^AGE vault/far.key)" syslog output daemon.log support
 
 echo 'Unsafe buckets are refused unless they are asked for.'

@@ -156,7 +156,7 @@ class RetirementTest {
                 assertThat(retire(step[0], step[1]).failed()).isZero();
                 assertThat(state(step[0])).isEqualTo(KnownStore.State.RETIRED);
                 assertThat(Ownership.isOwner(v.volume, f.store(step[0])))
-                        .as("an earlier agent would archive into it")
+                        .as("no agent may archive into it")
                         .isFalse();
                 f.switchOff(step[0]);
                 f.awaitState(step[1]);

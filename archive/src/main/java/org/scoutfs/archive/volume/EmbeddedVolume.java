@@ -220,7 +220,6 @@ public final class EmbeddedVolume implements Volume {
                 CALLER,
                 new FileRequest(
                         bytes(record), inos.stream().map(FileRequest.Item::new).toList()));
-        vfs.archiveFiles().readAhead(inos);
         return inos.stream().flatMap(ino -> files.read(ino).stream()).toList();
     }
 

@@ -43,8 +43,6 @@ public final class NumberedFiles {
 
     /** @return bytes of the answer */
     int read(MemorySegment out) throws FsException {
-        vfs.archiveFiles()
-                .readAhead(request.files().stream().map(FileRequest.Item::ino).toList());
         long used = SmallFile.ANSWER_HEADER;
         int seen = 0;
         for (FileRequest.Item item : request.files()) {

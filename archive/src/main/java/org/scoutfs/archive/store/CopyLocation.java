@@ -1,6 +1,8 @@
 package org.scoutfs.archive.store;
 
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,27 +40,14 @@ public record CopyLocation(ObjectName name, @Nullable Part in) {
      * @param object the name of the storage object
      */
     public record Part(String object, long offset, long bytes) {
-
-        private static final Alphabet IN_NAMES =
-                new Alphabet("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_./=-");
+        private static final Pattern FORM = Pattern.compile("([\\w./=-]+)@(\\d{1,18})\\+(\\d{1,18})");
 
         /** Parses {@code NAME@OFFSET+BYTES}. Returns null if the text does not have that form. */
         public static @Nullable Part parse(String text) {
-            return of(new TextRange(text));
-        }
-
-        /** Parses a part of a text, like {@link #parse}. */
-        public static @Nullable Part of(TextRange text) {
-            TextRange name = text.before('@');
-            TextRange offset = text.after(name).before('+');
-            TextRange bytes = text.after(offset);
-            return name.consistsOf(IN_NAMES) && isNumber(offset) && isNumber(bytes)
-                    ? new Part(name.toString(), offset.toLong(), bytes.toLong())
+            Matcher part = FORM.matcher(text);
+            return part.matches()
+                    ? new Part(part.group(1), Long.parseLong(part.group(2)), Long.parseLong(part.group(3)))
                     : null;
-        }
-
-        private static boolean isNumber(TextRange text) {
-            return text.length() <= TextRange.SAFE_DIGITS && text.consistsOf(Alphabet.DIGITS);
         }
 
         public boolean isInPack() {

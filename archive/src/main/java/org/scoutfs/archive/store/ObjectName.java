@@ -3,6 +3,8 @@ package org.scoutfs.archive.store;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,37 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObjectName(long ino, long version, String digest) {
     private static final int GROUP_BITS = 10;
+    private static final Pattern FORM = Pattern.compile("(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.([0-9a-f]{64})");
 
     /** Parses {@code INO.VERSION.DIGEST}. Returns null if the text does not have that form. */
     public static @Nullable ObjectName parse(String text) {
-        return of(new TextRange(text));
-    }
-
-    /** Parses a part of a text, like {@link #parse}. */
-    public static @Nullable ObjectName of(TextRange text) {
-        TextRange ino = text.before('.');
-        TextRange version = text.after(ino).before('.');
-        TextRange digest = text.after(version);
-        if (!isPlainNumber(ino)
-                || !isPlainNumber(version)
-                || digest.length() != 2 * Digests.BYTES
-                || !digest.consistsOf(Alphabet.HEX)) {
-            return null;
-        }
+        Matcher name = FORM.matcher(text);
         try {
-            return new ObjectName(unsigned(ino), unsigned(version), digest.toString());
+            return name.matches()
+                    ? new ObjectName(
+                            Long.parseUnsignedLong(name.group(1)), Long.parseUnsignedLong(name.group(2)), name.group(3))
+                    : null;
         } catch (NumberFormatException e) {
             return null;
         }
-    }
-
-    /** Whether a text has only ASCII digits, and no leading zero. */
-    private static boolean isPlainNumber(TextRange text) {
-        return text.consistsOf(Alphabet.DIGITS) && (text.length() == 1 || !text.startsWith('0'));
-    }
-
-    private static long unsigned(TextRange digits) {
-        return digits.length() > TextRange.SAFE_DIGITS ? Long.parseUnsignedLong(digits.toString()) : digits.toLong();
     }
 
     /** Returns the folder below {@code objects} for the group of 1024 inodes that an inode belongs to. */

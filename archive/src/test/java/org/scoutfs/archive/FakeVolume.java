@@ -324,7 +324,7 @@ public final class FakeVolume implements Volume {
     }
 
     @Override
-    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
+    public Set<Long> stageSmall(List<StagedFile> files) throws FsException {
         Set<Long> done = new TreeSet<>();
         for (StagedFile staged : files) {
             try (VolumeFile file = open(staged.ino(), Access.WRITE)) {
@@ -337,7 +337,6 @@ public final class FakeVolume implements Volume {
                 checkAlive();
             }
         }
-        indexes().change(marks.stream().filter(mark -> done.contains(mark.ino())).toList(), (_, _) -> {});
         return done;
     }
 

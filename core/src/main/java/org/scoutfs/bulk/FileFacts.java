@@ -130,11 +130,6 @@ public record FileFacts(
                 stat, version, metaSeq, ctime, FactAttributes.of(attributes).with(name, value), links);
     }
 
-    /** Returns these facts as they will be when all offline blocks are staged. */
-    public FileFacts staged() {
-        return new FileFacts(stat.staged(), version, metaSeq, ctime, attributes, links);
-    }
-
     /** Its places in one index. */
     public List<IndexMark> marks(IndexMark.Kind kind) {
         return FactAttributes.of(attributes).marks(kind);

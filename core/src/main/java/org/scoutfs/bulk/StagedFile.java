@@ -2,8 +2,6 @@ package org.scoutfs.bulk;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.error.Errno;
@@ -35,23 +33,10 @@ public record StagedFile(long ino, long version, MemorySegment contents) {
 
     /** As bytes that live as long as an arena. */
     public static MemorySegment write(List<StagedFile> files, Arena arena) {
-        return write(new byte[0], files, arena);
-    }
-
-    /** Encodes {@link BulkOrder#STAGE_AND_MARK}: the length of the marks u64, the marks, and the files. */
-    public static MemorySegment write(List<StagedFile> files, List<AttributeChange> marks, Arena arena) {
-        byte[] encoded = AttributeChange.encode(marks);
-        ByteBuffer first = ByteBuffer.allocate(Long.BYTES + encoded.length).order(ByteOrder.LITTLE_ENDIAN);
-        return write(first.putLong(encoded.length).put(encoded).array(), files, arena);
-    }
-
-    private static MemorySegment write(byte[] first, List<StagedFile> files, Arena arena) {
-        MemorySegment to = arena.allocate(first.length
-                + files.stream()
-                        .mapToLong(file -> HEADER + file.contents.byteSize())
-                        .sum());
-        Le.putBytes(to, 0, first);
-        long at = first.length;
+        MemorySegment to = arena.allocate(files.stream()
+                .mapToLong(file -> HEADER + file.contents.byteSize())
+                .sum());
+        long at = 0;
         for (StagedFile file : files) {
             long length = file.contents.byteSize();
             Le.put64(to, at, file.ino);

@@ -325,8 +325,8 @@ public final class MountedVolume implements Volume {
     }
 
     @Override
-    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) {
-        return batches.stage(files, marks);
+    public Set<Long> stageSmall(List<StagedFile> files) {
+        return batches.stage(files);
     }
 
     @Override
@@ -382,11 +382,11 @@ public final class MountedVolume implements Volume {
         }
     }
 
-    /** Sends an empty batch of the kind with the highest number. A daemon that knows it knows all others. */
+    /** Sends a call that changes nothing, to find out whether the mount has the batch calls. */
     private void requireBatches() throws FsException {
         IoctlFile probe = IoctlFile.open(path, OpenFlags.O_RDONLY);
-        try (Arena arena = Arena.ofConfined()) {
-            probe.bulk(BulkOrder.STAGE_AND_MARK, StagedFile.write(List.of(), List.of(), arena), MemorySegment.NULL);
+        try {
+            probe.bulk(BulkOrder.READ_TIMES, MemorySegment.NULL, MemorySegment.NULL);
         } catch (FsException e) {
             // Any other error comes from a daemon that knows the call, and refuses it to this caller or at this place.
             if (e.errno() == Errno.ENOTTY || e.errno() == Errno.EINVAL) {

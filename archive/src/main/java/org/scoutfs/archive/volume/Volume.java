@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ProcessIdentity;
-import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
@@ -184,15 +183,7 @@ public interface Volume extends AutoCloseable {
      *
      * @return the files that were staged; the caller uses {@link #open} for the others, which reports what is wrong
      */
-    default Set<Long> stageSmall(List<StagedFile> files) throws FsException {
-        return stageAndMark(files, List.of());
-    }
-
-    /**
-     * Stages files like {@link #stageSmall}, and changes the marks of each after its contents. A mark that fails is not
-     * reported.
-     */
-    Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException;
+    Set<Long> stageSmall(List<StagedFile> files) throws FsException;
 
     /** Returns completely offline files in the directory of a file, first those that a listing has after it. */
     List<Long> offlineSiblings(long ino, int limit) throws FsException;

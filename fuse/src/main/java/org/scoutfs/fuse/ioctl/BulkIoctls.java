@@ -21,7 +21,6 @@ final class BulkIoctls {
                 && order.changes()
                 && order != BulkOrder.RELEASE_FILES
                 && order != BulkOrder.STAGE_FILES
-                && order != BulkOrder.STAGE_AND_MARK
                 && !order.commits();
     }
 

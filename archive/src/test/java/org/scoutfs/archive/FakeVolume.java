@@ -87,7 +87,8 @@ public final class FakeVolume implements Volume {
         }
 
         boolean replaceRecord(RecordChange change) {
-            boolean unchanged = change.allowsVersion(version) && Objects.equals(record(change.name()), change.former());
+            boolean unchanged = (change.version() == RecordChange.ANY_VERSION || change.version() == version)
+                    && Objects.equals(record(change.name()), change.former());
             if (unchanged) {
                 setRecord(change.name(), change.value());
             }

@@ -12,7 +12,6 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.fs.Credentials;
-import org.scoutfs.fs.XattrEdit;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.Vfs;
 
@@ -70,10 +69,6 @@ public record AttributeChange(
             throw new FsException(Errno.EINVAL, "a list of changes is cut off", e);
         }
         return changes;
-    }
-
-    XattrEdit edit() {
-        return new XattrEdit(NameText.encode(name), value == null ? null : NameText.encode(value));
     }
 
     /** Makes the change of an inode that is in use. */

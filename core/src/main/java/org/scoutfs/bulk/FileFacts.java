@@ -5,8 +5,12 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.FsException;
@@ -66,7 +70,7 @@ public record FileFacts(
     }
 
     public FileFacts {
-        attributes = FactAttributes.of(attributes);
+        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
         links = List.copyOf(links);
     }
 
@@ -126,13 +130,19 @@ public record FileFacts(
 
     /** Returns these facts with one more attribute. */
     public FileFacts with(String name, String value) {
-        return new FileFacts(
-                stat, version, metaSeq, ctime, FactAttributes.of(attributes).with(name, value), links);
+        Map<String, String> more = new HashMap<>(attributes);
+        more.put(name, value);
+        return new FileFacts(stat, version, metaSeq, ctime, more, links);
     }
 
     /** Its places in one index. */
     public List<IndexMark> marks(IndexMark.Kind kind) {
-        return FactAttributes.of(attributes).marks(kind);
+        return attributes.keySet().stream()
+                .map(IndexMark::parse)
+                .filter(Objects::nonNull)
+                .filter(mark -> mark.kind() == kind)
+                .sorted(Comparator.comparing(IndexMark::minor, Long::compareUnsigned))
+                .toList();
     }
 
     public byte[] encode() {
@@ -178,7 +188,10 @@ public record FileFacts(
         Timespec ctime = new Timespec(from.getLong(), from.getInt());
         int attributeCount = from.getInt();
         int linkCount = from.getInt();
-        Map<String, String> attributes = FactAttributes.read(from, attributeCount);
+        Map<String, String> attributes = new HashMap<>();
+        for (int i = 0; i < attributeCount; i++) {
+            attributes.put(WireText.read(from), WireText.read(from));
+        }
         List<Link> links = new ArrayList<>();
         for (int i = 0; i < linkCount; i++) {
             links.add(new Link(from.getLong(), WireText.read(from)));

@@ -21,7 +21,6 @@ public final class NumberedInodes {
 
     private final Vfs vfs;
     private final Credentials who;
-    private final JoinedChanges joined;
 
     /** What is done with an inode while it is in use. */
     @FunctionalInterface
@@ -36,7 +35,6 @@ public final class NumberedInodes {
         }
         this.vfs = vfs;
         this.who = who;
-        this.joined = new JoinedChanges(vfs, who);
     }
 
     /** @throws FsException ESTALE or ENOENT if it has no name */
@@ -103,33 +101,10 @@ public final class NumberedInodes {
 
     /** Makes changes in their order. @return bytes of the answer, an {@link Outcome} for each */
     int change(MemorySegment in, MemorySegment out) throws FsException {
-        List<AttributeChange> changes = AttributeChange.decode(in);
-        checkRoom(changes, out);
-        int used = 0;
-        for (int from = 0, end = 0; from < changes.size(); from = end) {
-            long ino = changes.get(from).ino();
-            while (end < changes.size() && changes.get(end).ino() == ino) {
-                end++;
-            }
-            List<AttributeChange> ofInode = changes.subList(from, end);
-            boolean done = ofInode.size() > 1 && tryTogether(ino, ofInode);
-            used += applyAll(ofInode, out.asSlice(used), change -> {
-                if (!done) {
-                    change(change);
-                }
-                return true;
-            });
-        }
-        return used;
-    }
-
-    private boolean tryTogether(long ino, List<AttributeChange> changes) {
-        try {
-            return with(ino, _ -> joined.apply(changes));
-        } catch (FsException e) {
-            // Each change then gets this error as its outcome.
-            return false;
-        }
+        return applyAll(AttributeChange.decode(in), out, change -> {
+            change(change);
+            return true;
+        });
     }
 
     /** Makes changes in their order, and returns the length of the answer: an {@link Outcome} for each. */
@@ -151,9 +126,6 @@ public final class NumberedInodes {
                             .isEmpty()) {
                 return false;
             }
-            if (joined.apply(record)) {
-                return true;
-            }
             if (!record.change().apply(vfs, who)) {
                 return false;
             }
@@ -164,9 +136,6 @@ public final class NumberedInodes {
 
     /** Changes the marks of an inode that is in use, up to the first that fails. */
     void tryMarks(List<AttributeChange> marks) {
-        if (joined.apply(marks)) {
-            return;
-        }
         try {
             for (AttributeChange mark : marks) {
                 mark.apply(vfs, who);
@@ -181,14 +150,10 @@ public final class NumberedInodes {
         boolean apply(C change) throws FsException;
     }
 
-    private static void checkRoom(List<?> changes, MemorySegment out) throws FsException {
+    private static <C> int applyAll(List<C> changes, MemorySegment out, Applier<C> applier) throws FsException {
         if ((long) changes.size() * Outcome.BYTES > out.byteSize()) {
             throw new FsException(Errno.EINVAL);
         }
-    }
-
-    private static <C> int applyAll(List<C> changes, MemorySegment out, Applier<C> applier) throws FsException {
-        checkRoom(changes, out);
         int used = 0;
         for (C change : changes) {
             Batch.stopIfKilled();

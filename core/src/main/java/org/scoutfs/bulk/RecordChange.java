@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.Credentials;
-import org.scoutfs.fs.XattrEdit;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.Vfs;
 
@@ -34,10 +33,6 @@ public record RecordChange(
     /** Creates a change that does not depend on the data version. */
     public RecordChange(long ino, String name, @Nullable String former, String value) {
         this(ino, ANY_VERSION, name, former, value);
-    }
-
-    public boolean allowsVersion(long present) {
-        return version == ANY_VERSION || version == present;
     }
 
     public static byte[] encode(List<RecordChange> changes) {
@@ -77,18 +72,9 @@ public record RecordChange(
         return changes;
     }
 
-    XattrEdit edit() {
-        return new XattrEdit(
-                NameText.encode(name), NameText.encode(value), true, former == null ? null : NameText.encode(former));
-    }
-
-    boolean hasItsVersion(Vfs vfs) throws FsException {
-        return version == ANY_VERSION || vfs.getVersions(ino).dataVersion() == version;
-    }
-
     /** Makes the change to an inode that is in use. Returns false if its data version or its attribute is another. */
     public boolean apply(Vfs vfs, Credentials who) throws FsException {
-        return hasItsVersion(vfs)
+        return (version == ANY_VERSION || vfs.getVersions(ino).dataVersion() == version)
                 && vfs.compareAndSetXattr(
                         who,
                         ino,

@@ -76,13 +76,7 @@ public record ArchiveRecord(
      * Returns the record for one store from an inode of the catalog, like {@link #of(long, VolumeFile, ArchiveStore)}.
      */
     public static @Nullable ArchiveRecord of(long ino, CatalogInode inode, ArchiveStore store) {
-        return parseOnce(attribute(inode, store.recordName()), ino, store);
-    }
-
-    /** Parses like {@link #parseIfOwn}, but bypasses the cache, for a pass that sees each record once. */
-    static @Nullable ArchiveRecord parseOnce(@Nullable String text, long ino, ArchiveStore store) {
-        ArchiveRecord record = text == null ? null : RecordWords.parse(text, _ -> true);
-        return record != null && record.isFor(ino, store.id()) ? record : null;
+        return parseIfOwn(attribute(inode, store.recordName()), ino, store);
     }
 
     /** Returns the interim copy from an inode of the catalog, like {@link #interim(long, VolumeFile, ArchiveStore)}. */
@@ -201,12 +195,8 @@ public record ArchiveRecord(
      * count.
      */
     public static List<ArchiveRecord> copies(FileFacts file) {
-        return ParsedRecords.copies(file, () -> {
-            VolumeFile.State state = VolumeFile.State.of(file);
-            List<ArchiveRecord> records = all(file);
-            records.removeIf(record -> !record.covers(state));
-            return List.copyOf(records);
-        });
+        VolumeFile.State state = VolumeFile.State.of(file);
+        return all(file).stream().filter(record -> record.covers(state)).toList();
     }
 
     /** Whether another record, which the inode has at the same time, refers to the same contents. */
@@ -241,7 +231,7 @@ public record ArchiveRecord(
 
     /** Parses a record. Returns null if the text is null, or has a form that this version of ScoutFS does not know. */
     public static @Nullable ArchiveRecord parse(@Nullable String text) {
-        return text == null ? null : ParsedRecords.get(text, words -> RecordWords.parse(words, _ -> true));
+        return text == null ? null : RecordWords.parse(text, _ -> true);
     }
 
     /** Leaves out the digests and names, whose hashes are slow to compute. */

@@ -133,7 +133,7 @@ public final class RecordCheck {
         List<Long> doubtful = new ArrayList<>();
         for (FileFacts file : files) {
             String text = file.attribute(store.recordName());
-            ArchiveRecord record = ArchiveRecord.parseOnce(text, file.ino(), store);
+            ArchiveRecord record = ArchiveRecord.parseIfOwn(text, file.ino(), store);
             if (record == null ? NONE.equals(text) : record.archivedSeconds() >= seconds && damageOf(record) != null) {
                 doubtful.add(file.ino());
             }

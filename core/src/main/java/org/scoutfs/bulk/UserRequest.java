@@ -28,7 +28,7 @@ import org.scoutfs.vfs.Vfs;
 public record UserRequest(long argument, MemorySegment place, List<String> paths) {
     /**
      * The argument of {@link BulkOrder#USER_FACTS} and of the two requests for a caller that needs no attributes but
-     * the requests and their failure. Earlier daemons ignore it.
+     * the requests and their failure.
      */
     public static final long ONLY_REQUESTS = 1;
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "The hosts of a secure volume prove to each other that they know a secret on its metadata device. The"
-                    + " kernel module and releases without this command cannot mount it.",
+                    + " kernel module cannot mount it.",
             "New volumes are secure, unless 'scoutfs mkfs --open' makes them.",
             "A change that was cut short is finished by running the command again.",
             "",

@@ -20,7 +20,7 @@ import org.scoutfs.mount.MountOptions;
 /**
  * The data device of a volume that is being restored. From its first write until {@link #finish}, its super block has
  * {@link Magic#UNFINISHED}, and only this view shows the right magic. So however a restore ends, no other mount takes a
- * part of the volume for the whole, nor does an earlier release or the kernel module.
+ * part of the volume for the whole, nor does the kernel module.
  */
 public final class UnfinishedDataDevice implements BlockDevice {
     private static final int MAGIC_OFFSET = 4;

@@ -97,7 +97,6 @@ public final class HistoryQuestions {
      *
      * @param searchedIno a directory on the way to the path that is skipped; 0 for none
      * @param from the positions from the previous page; empty for the first page
-     * @throws FsException EOPNOTSUPP if the agent is too old to know this question
      */
     public DeletedPage deleted(List<byte[]> names, long searchedIno, List<Long> from) throws FsException, IOException {
         Messages.In answer = ask(Messages.DELETED, out -> {
@@ -111,8 +110,6 @@ public final class HistoryQuestions {
     /**
      * Returns the Unix time of the first state after the last restore or repair, if the archive still has earlier
      * states; else 0. The agent shows nothing of the earlier states.
-     *
-     * @throws FsException EOPNOTSUPP if the agent is too old to know this question
      */
     public long historyBegin() throws FsException, IOException {
         return ask(Messages.BEGIN, _ -> {}).readLong();

@@ -285,8 +285,8 @@ final class CopyCheck {
                     compared.end(record.object()),
                     _ -> !context.isStopped() && file.state().offline() == 0);
         } catch (ColdObjectException e) {
-            // Report no difference, because nothing can be compared: the copy is cold, and was made by an older version
-            // of ScoutFS, which kept no checksums outside cold storage.
+            // Report no difference, because nothing can be compared: the copy is cold, and has no checksums outside
+            // cold storage.
             compareRefused(store, record.location());
             return null;
         }

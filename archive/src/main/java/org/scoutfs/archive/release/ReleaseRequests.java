@@ -82,7 +82,7 @@ public final class ReleaseRequests {
             if (failure != null && !own) {
                 changes.add(new AttributeChange(file.ino(), FailureMark.NAME, failure.value()));
             }
-            // A release ends the requests itself. If a mover of an earlier release leaves one, the next round ends it.
+            // A release ends the requests itself. If it leaves one, the next round ends it.
             if (failure != null || outcome == Releaser.Outcome.NOTHING) {
                 file.facts()
                         .marks(IndexMark.Kind.RELEASE)

@@ -45,8 +45,8 @@ final class Pins {
     }
 
     /**
-     * Touches each pinned file once, so that the next state of the catalog has its pins. Older versions of ScoutFS kept
-     * no pins in the catalog.
+     * Touches each pinned file once, so that the next state of the catalog has its pins. The catalog of a volume
+     * without the mark {@link #IN_CATALOG} may lack them.
      */
     void putIntoCatalog() throws FsException {
         VolumeIndexes indexes = book.indexes();

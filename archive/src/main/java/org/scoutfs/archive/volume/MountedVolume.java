@@ -384,19 +384,16 @@ public final class MountedVolume implements Volume {
 
     /** Sends a call that changes nothing, to find out whether the mount has the batch calls. */
     private void requireBatches() throws FsException {
-        IoctlFile probe = IoctlFile.open(path, OpenFlags.O_RDONLY);
         try {
-            probe.bulk(BulkOrder.READ_TIMES, MemorySegment.NULL, MemorySegment.NULL);
+            root.bulk(BulkOrder.READ_TIMES, MemorySegment.NULL, MemorySegment.NULL);
         } catch (FsException e) {
-            // Any other error comes from a daemon that knows the call, and refuses it to this caller or at this place.
+            // Any other error comes from a daemon that knows the call, and refuses it to this caller.
             if (e.errno() == Errno.ENOTTY || e.errno() == Errno.EINVAL) {
                 throw new FsException(
                         Errno.EOPNOTSUPP,
                         "the mount at '" + path + "' lacks calls that the archive and the quota service need: run"
                                 + " 'scoutfs restart' on it or, if the kernel module serves it, use another host");
             }
-        } finally {
-            probe.closeWithoutSync();
         }
     }
 

@@ -5,11 +5,9 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.rules.RuledFile;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
@@ -55,17 +53,5 @@ public final class FileStatuses {
     /** Reads the facts of files, without their rules and names. Inodes that have no name are left out. */
     public List<FileFacts> facts(List<Long> inos, VolumeIndexes.Failed failed) throws FsException {
         return indexes().facts(inos, false, failed);
-    }
-
-    /** Reads facts like {@link #facts(List, VolumeIndexes.Failed)}, for a caller that has only some stores open. */
-    public static List<FileFacts> facts(
-            Volume volume,
-            @Nullable VolumeIndexes indexes,
-            ArchiveSettings settings,
-            List<ArchiveStore> open,
-            List<Long> inos,
-            VolumeIndexes.Failed failed)
-            throws FsException {
-        return volume.indexes().facts(inos, false, failed);
     }
 }

@@ -199,6 +199,15 @@ public final class FileLocks implements FileLockHandler {
         return read(leader::hasOldLeader);
     }
 
+    /** The kernel keeps the locks of this mount's programs, whatever the options say. The other mounts are told. */
+    public void makeLocal() {
+        locked(() -> {
+            if (leader.makeLocal()) {
+                table.beginSession();
+            }
+        });
+    }
+
     /** The mount ends: waits end, and no further lock is taken. May be repeated. */
     public void shutdown() {
         locked(() -> {

@@ -14,12 +14,13 @@ final class LeaderSession {
             + " the same files, mount with file_locks=local instead";
 
     private final NoticeQueue.Sender sender;
+    private final Scope scope;
     private final Counter sent;
     private final Consumer<Reach> news;
     private long lastSession;
     private long term;
     private boolean capable;
-    private final boolean local;
+    private boolean local;
 
     /** Null before the first leader, and under one that does not know file locks. */
     private @Nullable NoticeQueue queue;
@@ -32,6 +33,7 @@ final class LeaderSession {
      */
     LeaderSession(NoticeQueue.Sender sender, long generation, Scope scope, Counter sent, Consumer<Reach> news) {
         this.sender = sender;
+        this.scope = scope;
         this.lastSession = generation << Integer.SIZE;
         this.local = scope == Scope.LOCAL;
         this.sent = sent;
@@ -46,12 +48,19 @@ final class LeaderSession {
         return begins;
     }
 
+    /** @return whether a new session has to {@link #begin} */
+    boolean makeLocal() {
+        boolean begins = !local && term != 0;
+        local = true;
+        return begins;
+    }
+
     void begin() {
         queue = capable ? new NoticeQueue(++lastSession, term, sender) : null;
         send(new FileLockNotice(FileLockNotice.Kind.HELLO, 0, local ? 1 : 0));
         if (!capable) {
             // That leader is another mount, so this one is never alone.
-            reaches(local ? Reach.LOCAL : Reach.OLD_LEADER);
+            reaches(local ? localAmongOthers() : Reach.OLD_LEADER);
         }
     }
 
@@ -93,7 +102,7 @@ final class LeaderSession {
 
     void census(long others) {
         if (local) {
-            reaches((others & FileLockNotice.OTHER_MOUNTS) != 0 ? Reach.LOCAL : Reach.ALL);
+            reaches((others & FileLockNotice.OTHER_MOUNTS) != 0 ? localAmongOthers() : Reach.ALL);
         } else {
             reaches((others & FileLockNotice.OTHER_LOCAL) != 0 ? Reach.SOME : Reach.ALL);
         }
@@ -102,6 +111,10 @@ final class LeaderSession {
     /** Any thread. */
     Reach reach() {
         return reach;
+    }
+
+    private Reach localAmongOthers() {
+        return scope == Scope.LOCAL ? Reach.LOCAL : Reach.KERNEL;
     }
 
     private void reaches(Reach now) {

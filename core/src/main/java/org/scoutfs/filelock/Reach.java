@@ -10,6 +10,8 @@ public enum Reach {
     SOME,
     /** This mount has file_locks=local, and there are others. */
     LOCAL,
+    /** The kernel has kept the locks since the mount was made, whatever the options say, and there are others. */
+    KERNEL,
     /** The leader does not know file locks, so this mount refuses them. */
     OLD_LEADER
 }

@@ -17,6 +17,9 @@ final class ReachWarnings {
 
     private static final System.Logger LOG = System.getLogger(ReachWarnings.class.getName());
 
+    private static final String KERNEL_KEEPS =
+            "the kernel keeps the locks of this mount, also after 'scoutfs restart': unmount it and mount it again";
+
     private final HeldLocks ranges;
     private final HostClock clock;
     private Reach reach = Reach.UNKNOWN;
@@ -45,6 +48,9 @@ final class ReachWarnings {
         if (trouble == Trouble.FILE_LOCKS_REFUSED) {
             return reach == Reach.OLD_LEADER ? "the kernel module leads" : "";
         }
+        if (reach == Reach.KERNEL) {
+            return KERNEL_KEEPS;
+        }
         return reach == Reach.SOME && programsLock()
                 ? "programs lock files here, and another mount has local locks, or is of the kernel module"
                 : "";
@@ -67,6 +73,7 @@ final class ReachWarnings {
                         Level.WARNING,
                         "file locks do not hold against another mount of the volume: it has local locks, or is of the"
                                 + " kernel module. 'scoutfs status' names it");
+            case KERNEL -> LOG.log(Level.WARNING, "file locks hold on this host only: {0}", KERNEL_KEEPS);
             case OLD_LEADER ->
                 LOG.log(
                         Level.WARNING,

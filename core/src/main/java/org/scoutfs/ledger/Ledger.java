@@ -158,7 +158,6 @@ public final class Ledger {
 
     /** The calling daemon has the mount from now on; no earlier one runs any more. */
     public void succeed() {
-        set(Word.VERSION, VERSION);
         set(Word.GENERATION, get(Word.GENERATION) + 1);
     }
 

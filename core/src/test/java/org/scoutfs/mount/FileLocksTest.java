@@ -483,6 +483,16 @@ class FileLocksTest {
         assertThat(troubles(a)).isEmpty();
     }
 
+    @Test
+    void aMountWhoseKernelKeepsItsLocksIsATroubleOnceThereIsAnother() throws Exception {
+        mount("");
+        cluster.run(() -> locks(a).makeLocal());
+        pass(100);
+
+        assertThat(List.of(locks(a).reach(), locks(b).reach())).containsExactly(Reach.KERNEL, Reach.SOME);
+        assertThat(troubles(a)).containsOnlyKeys(Trouble.FILE_LOCKS);
+    }
+
     private static Map<Trouble, String> troubles(Cluster.Node node) {
         return node.get().counters().troubles().now();
     }

@@ -201,19 +201,15 @@ public final class FuseMount implements AutoCloseable {
     /**
      * Checks that this daemon serves what the kernel has settled for a connection, which nothing can change.
      *
-     * @param locks where the mount's options want file locks to hold
      * @throws FsException EOPNOTSUPP if it does not
      */
-    public static void checkInheritable(MountTable.Entry entry, Ledger ledger, Scope locks) throws FsException {
-        long flags = ledger.get(Ledger.Word.FUSE_FLAGS);
+    public static void checkInheritable(MountTable.Entry entry, Ledger ledger) throws FsException {
         String obstacle;
-        if ((flags & InitFlag.ATOMIC_O_TRUNC) == 0) {
+        if ((ledger.get(Ledger.Word.FUSE_FLAGS) & InitFlag.ATOMIC_O_TRUNC) == 0) {
             // The flag is off exactly where OPEN was refused.
             obstacle = "opens the files of this mount without asking its daemon";
         } else if (!List.of(entry.superOptions().split(",", -1)).contains("default_permissions")) {
             obstacle = "checks no permissions on this mount";
-        } else if (locks == Scope.CLUSTER && (flags & InitFlag.POSIX_LOCKS) == 0) {
-            obstacle = "keeps the file locks of this mount to itself";
         } else {
             return;
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counters;
+import org.scoutfs.filelock.FileLocks;
 import org.scoutfs.fuse.cache.DirectoryNodes;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroups;
@@ -122,6 +123,10 @@ final class FuseParts {
                 "fuse_requests_waiting",
                 () -> allReaders().stream().filter(Reader::isWaiting).count());
         connect(vfs);
+        FileLocks locks = vfs.fileLocks();
+        if (locks != null && !terms.sendsLocks()) {
+            locks.makeLocal();
+        }
     }
 
     private void connect(Vfs vfs) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.scoutfs.error.FsException;
-import org.scoutfs.filelock.Scope;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.ledger.Ledger;
@@ -16,39 +15,32 @@ class InheritableTest {
     private static final long ALL = InitFlag.ATOMIC_O_TRUNC | InitFlag.POSIX_LOCKS;
     private static final String CHECKED = "rw,user_id=0,group_id=0,default_permissions";
 
-    private static void check(long flags, String superOptions, Scope locks) throws FsException {
+    private static void check(long flags, String superOptions) throws FsException {
         Ledger ledger = Ledger.create(LedgerFile.create());
         ledger.set(Ledger.Word.FUSE_FLAGS, flags);
         FuseMount.checkInheritable(
                 new MountTable.Entry(2, 1, "0:47", "/", "/mnt", "rw", "fuse.scoutfs", "data", superOptions),
-                ledger,
-                locks);
+                ledger);
     }
 
     @Test
     void servesMountsForAllAndForRootWithEitherKindOfLocks() {
-        assertThatCode(() -> check(ALL, CHECKED + ",allow_other", Scope.CLUSTER))
+        assertThatCode(() -> check(ALL, CHECKED + ",allow_other"))
                 .doesNotThrowAnyException();
-        assertThatCode(() -> check(InitFlag.ATOMIC_O_TRUNC, CHECKED, Scope.LOCAL))
+        assertThatCode(() -> check(InitFlag.ATOMIC_O_TRUNC, CHECKED))
                 .doesNotThrowAnyException();
     }
 
     @Test
     void refusesAKernelThatSendsNoOpen() {
-        assertThatThrownBy(() -> check(0, CHECKED, Scope.LOCAL))
+        assertThatThrownBy(() -> check(0, CHECKED))
                 .hasMessageContaining("without asking")
                 .hasMessageEndingWith("unmount and mount again");
     }
 
     @Test
     void refusesAKernelThatChecksNoPermissions() {
-        assertThatThrownBy(() -> check(ALL, "rw,user_id=0,group_id=0", Scope.CLUSTER))
+        assertThatThrownBy(() -> check(ALL, "rw,user_id=0,group_id=0"))
                 .hasMessageContaining("checks no permissions");
-    }
-
-    @Test
-    void refusesAKernelThatKeepsLocksWhichAreToHoldOnAllHosts() {
-        assertThatThrownBy(() -> check(InitFlag.ATOMIC_O_TRUNC, CHECKED, Scope.CLUSTER))
-                .hasMessageContaining("keeps the file locks");
     }
 }

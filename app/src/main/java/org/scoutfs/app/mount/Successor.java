@@ -138,8 +138,7 @@ final class Successor {
         try {
             KernelMount kernel = KernelMount.inherit(descriptors.fuse(), ledger.get(Ledger.Word.FUSE_CONNECTION));
             if (kernel != null) {
-                FuseMount.checkInheritable(
-                        Objects.requireNonNull(kernel.entry()), ledger, daemon.options().fileLocks());
+                FuseMount.checkInheritable(Objects.requireNonNull(kernel.entry()), ledger);
             }
         } catch (IOException e) {
             throw new FsException(Errno.EIO, "the mount table cannot be read: " + Reason.of(e), e);

@@ -33,7 +33,7 @@ public record LockReach(String mountPoint, String reach, boolean local, String d
 
     /** Whether locks do not hold against some mounts, and the administrator has not chosen that for this one. */
     public boolean missesMounts() {
-        return reach.equals("some");
+        return reach.equals("some") || reach.equals("kernel");
     }
 
     /** For people; empty if it is not known, or the locks are local and the volume has no other mount. */
@@ -43,6 +43,7 @@ public record LockReach(String mountPoint, String reach, boolean local, String d
             case "all" -> local ? "" : "locks on files hold on all hosts, locks on directories on one host only";
             case "some" -> "locks on files do not hold against all mounts, locks on directories hold on one host only";
             case "local" -> "file locks hold on this host only";
+            case "kernel" -> "file locks hold on this host only until it unmounts and mounts again";
             case "old_leader" -> "file locks are refused: the kernel module leads";
             default -> "";
         };

@@ -47,6 +47,8 @@ final class FurtherBanks implements RingMemory.Banks {
             throw new OutOfMemoryError("the ledger has no room for more than " + number + " further banks");
         }
         MemorySegment bank = map(number, firstBanks.address() + offset(number));
+        // A daemon that refuses this number would never answer the requests in this bank.
+        ledger.set(Ledger.Word.VERSION, Ledger.VERSION);
         row(number).set(JAVA_LONG, ADDRESS, bank.address());
         Records.publish(row(number), queue + 1L);
         return bank;

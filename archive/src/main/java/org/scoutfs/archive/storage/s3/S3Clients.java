@@ -107,7 +107,6 @@ final class S3Clients {
                 .endpointOverride(override(endpoint, region))
                 .forcePathStyle(Objects.requireNonNullElse(settings.pathStyle(), endpoint != null))
                 .credentialsProvider(credentials(role))
-                .putAuthScheme(new UnsignedBodies())
                 // The library is to add no checksum but Content-MD5: some servers support no other.
                 .addPlugin(LegacyMd5Plugin.create())
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

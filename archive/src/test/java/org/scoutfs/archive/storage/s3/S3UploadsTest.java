@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,24 +86,6 @@ class S3UploadsTest extends S3Fixture {
             assertThat(partsSent()).isOne();
             assertThat(read(storage, "objects/a", CONTENTS.length)).isEqualTo(CONTENTS);
         }
-    }
-
-    @Test
-    void theSignatureOfAnUploadCoversItsChecksumInThePlaceOfItsBody() throws IOException {
-        List<String> signed = new CopyOnWriteArrayList<>();
-        faulty.filter("PUT", "", request -> {
-            signed.add(request.header("x-amz-content-sha256") + " " + request.header("Authorization"));
-            return null;
-        });
-        try (ObjectStorage storage = client.open(store)) {
-            write(storage, "objects/a", text("contents"));
-        }
-
-        assertThat(signed)
-                .singleElement()
-                .asString()
-                .startsWith("UNSIGNED-PAYLOAD")
-                .contains("content-md5;");
     }
 
     @Test

@@ -202,7 +202,4 @@ public interface ArchiveFiles {
 
     /** Extents that touch a range, whole, at most {@code limit}; the last one of the range is marked. */
     List<MappedExtent> extents(long ino, long offset, long length, int limit) throws FsException;
-
-    /** Announces that these small files will be read next, so that neighbours on the device are read together. */
-    default void readAhead(List<Long> inos) {}
 }

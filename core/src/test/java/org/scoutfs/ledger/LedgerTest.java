@@ -17,7 +17,7 @@ class LedgerTest {
 
     /** Running daemons have these places. */
     @Test
-    void formatOneStaysAsItIs() {
+    void theLayoutStaysAsItIs() {
         assertThat(List.of(Ledger.Word.values()).toString())
                 .startsWith("[MAGIC, VERSION, GENERATION, PID, STAGE, RESTARTS_ASKED, RESTARTS_ANSWERED,"
                         + " IN_TOUCH_NANOS, LAST_DEATH_NANOS, EARLIER_DEATH_NANOS, FSID, RID, TERM, FUSE_MINOR,"
@@ -36,7 +36,7 @@ class LedgerTest {
         assertThat(memory.words())
                 .containsOnly(
                         entry(0L, 0x47444c54554f4353L),
-                        entry(8L, 1L),
+                        entry(8L, 4L),
                         entry(88L, 7L),
                         entry(2L << 16, 1L),
                         entry((2L << 16) + 8, 65L),

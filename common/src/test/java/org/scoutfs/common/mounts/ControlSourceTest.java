@@ -14,7 +14,7 @@ class ControlSourceTest {
 
         assertThat(ControlSource.parse(source.toString())).isEqualTo(source);
         assertThat(ControlSource.parse("scoutfs-control:7"))
-                .as("of an earlier release")
+                .as("without a mount point")
                 .isEqualTo(new ControlSource("7", ""));
         assertThat(ControlSource.parse("/dev/sda")).isNull();
         assertThat(new ControlSource("7", "/" + "a".repeat(4090)).toString()).isEqualTo("scoutfs-control:7");

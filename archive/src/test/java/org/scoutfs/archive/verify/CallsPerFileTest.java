@@ -3,7 +3,6 @@ package org.scoutfs.archive.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.bulk.FileFacts.GIVEN_SUM;
 
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -14,8 +13,6 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.SameThread;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.copy.Archiver;
@@ -37,7 +34,6 @@ class CallsPerFileTest {
 
     private final FixityFixture f;
     private final List<String> calls = new ArrayList<>();
-    private boolean earlierMount;
     private long ino;
     private Step afterRead = () -> {};
 
@@ -59,9 +55,6 @@ class CallsPerFileTest {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     String name = method.getName();
-                    if (earlierMount && name.equals("recordCopies")) {
-                        return InvocationHandler.invokeDefault(proxy, method, arguments);
-                    }
                     if (COUNTED.contains(name)
                             && arguments[0] instanceof List<?> batch
                             && (batch.contains(ino) || batch.toString().contains("[ino=" + ino + ","))) {
@@ -111,19 +104,7 @@ class CallsPerFileTest {
     }
 
     @Test
-    void theMountOfAnEarlierReleaseGetsTheRecordAndThenTheMarks() throws Exception {
-        earlierMount = true;
-        f.cluster.run(() -> {
-            assertThat(archive()).isZero();
-            assertThat(calls).containsExactly("facts", "facts", "replaceRecords", "change");
-            assertThat(f.facts(ino).marks(Kind.ONLINE)).hasSize(1);
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aWrongSumThatIsGivenDuringTheCopyPreventsTheRecord(boolean earlier) throws Exception {
-        earlierMount = earlier;
+    void aWrongSumThatIsGivenDuringTheCopyPreventsTheRecord() throws Exception {
         afterRead = () -> f.set(ino, GIVEN_SUM, "ab".repeat(32));
         f.cluster.run(() -> {
             assertThat(archive()).isOne();

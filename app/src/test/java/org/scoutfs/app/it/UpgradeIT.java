@@ -59,17 +59,17 @@ class UpgradeIT {
 
     @Test
     void programsKeepWhatTheyHold() throws Exception {
-        mountWithThatCommit(",file_locks=cluster");
+        mountWithThatCommit("");
         TestVolume volume = TestVolume.existing(dir);
         RestartIT.tell("upgrade", volume, dir, "FROM=" + LAUNCHER);
         volume.unmount();
         volume.check();
     }
 
-    /** Without the option, that commit leaves file locks to the kernel, which cannot hand them over. */
+    /** With this option that commit turns the permission checks of the kernel off, and no daemon can turn them on. */
     @Test
-    void aMountWithDefaultLocksGoesOnAndIsToldToMountAgain() throws Exception {
-        mountWithThatCommit("");
+    void aMountForRootGoesOnAndIsToldToMountAgain() throws Exception {
+        mountWithThatCommit(",only_root");
         ProcessHandle daemon = LocalMounts.daemonOf(top());
 
         Programs.Result refused = Programs.run(120, CommandJvm.command("restart", top().toString()));

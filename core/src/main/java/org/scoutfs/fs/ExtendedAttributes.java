@@ -57,11 +57,6 @@ public interface ExtendedAttributes {
     boolean compareAndSet(Credentials who, Inode inode, byte[] name, byte @Nullable [] expected, byte[] value)
             throws FsException;
 
-    /** Makes several edits with one change of the inode, as {@code Vfs.changeXattrs} describes. */
-    default boolean changeAll(Credentials who, Inode inode, List<XattrEdit> edits) throws FsException {
-        throw new FsException(Errno.EOPNOTSUPP);
-    }
-
     /**
      * Removes all attributes of an inode that is being deleted, with the effects of their tags, each under a
      * non-allocating hold of its own. May be repeated after a failure.

@@ -24,7 +24,6 @@ import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fs.PageFill;
 import org.scoutfs.fs.StatfsResult;
 import org.scoutfs.fs.Synchronous;
-import org.scoutfs.fs.XattrEdit;
 
 /**
  * {@link Vfs} over the {@link FileSystem} of one mount in this process. Does itself what a kernel's VFS does wherever
@@ -441,20 +440,6 @@ public final class LocalVfs implements Vfs {
         synchronous.made(Synchronous.EVERYTHING);
         notices.changed(who, ino, false);
         return true;
-    }
-
-    @Override
-    public boolean changeXattrs(Credentials who, long ino, List<XattrEdit> edits) throws FsException {
-        permissions.checkWritable();
-        try (Pinned pinned = Pinned.of(fs, ino)) {
-            if (!fs.xattrs().changeAll(who, pinned.inode(), edits)) {
-                return false;
-            }
-            synchronous.made(Synchronous.EVERYTHING);
-            return true;
-        } finally {
-            notices.changed(who, ino, false);
-        }
     }
 
     @Override

@@ -18,7 +18,6 @@ import org.scoutfs.fs.OpenFile;
 import org.scoutfs.fs.PageFill;
 import org.scoutfs.fs.StatfsResult;
 import org.scoutfs.fs.Synchronous;
-import org.scoutfs.fs.XattrEdit;
 
 /**
  * POSIX operations on one mounted volume by inode number (spec/filesystem).
@@ -289,17 +288,6 @@ public interface Vfs {
      */
     default boolean compareAndSetXattr(Credentials who, long ino, byte[] name, byte @Nullable [] expected, byte[] value)
             throws FsException {
-        throw new FsException(Errno.EOPNOTSUPP);
-    }
-
-    /**
-     * Makes up to {@link XattrEdit#MAX_EDITS} edits in their order, in one transaction. All comparisons come first.
-     * ACLs are refused with EINVAL. It does not wait for space. After an error, the edits before the failing one may
-     * have been made.
-     *
-     * @return false if a comparison has failed, and nothing was changed
-     */
-    default boolean changeXattrs(Credentials who, long ino, List<XattrEdit> edits) throws FsException {
         throw new FsException(Errno.EOPNOTSUPP);
     }
 

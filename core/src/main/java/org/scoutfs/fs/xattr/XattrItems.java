@@ -58,9 +58,6 @@ final class XattrItems {
 
     private static final int LAST_PART = 255;
 
-    /** An archived file has fewer. More would copy more of the large values that a visitor does not want. */
-    private static final int ITEMS_AT_ONCE = 8;
-
     private final ItemCache items;
     private final Counters counters;
     private final List<ReentrantReadWriteLock> stripes = new ArrayList<>(STRIPES);
@@ -124,51 +121,16 @@ final class XattrItems {
     Found next(ItemWalk walk) throws FsException {
         for (Item item = walk.next(); item != null; item = walk.next()) {
             walk.passBy(lastPart(item.key()));
-            Found found = sound(item);
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
-    }
-
-    /** Receives the attributes of an inode. */
-    @FunctionalInterface
-    interface Visitor {
-        void visit(Found found) throws FsException;
-    }
-
-    /** Visits what a {@link #walk} finds, but takes several items from the cache at a time. */
-    void forEach(long ino, ClusterLock group, Visitor visitor) throws FsException {
-        Key last = Keys.xattr(ino, GREATEST_HASH, -1L, LAST_PART);
-        Key from = Keys.xattr(ino, 0, 0, 0);
-        List<Item> some = new ArrayList<>(ITEMS_AT_ONCE);
-        do {
-            some.clear();
-            int _ = items.copy(from, last, group, ITEMS_AT_ONCE, some);
-            for (Item item : some) {
-                if (item.key().compareTo(from) >= 0) {
-                    from = lastPart(item.key()).increment();
-                    Found found = sound(item);
-                    if (found != null) {
-                        visitor.visit(found);
-                    }
+            try {
+                Found found = parse(item);
+                long hash = Hashes.xattrNameHash(found.name());
+                if (hash == found.hash() && found.id() != -1L) {
+                    return found;
                 }
+                report("xattr item " + item.key() + " has a name with the hash " + hash);
+            } catch (CorruptionException e) {
+                report(e.getMessage());
             }
-        } while (some.size() == ITEMS_AT_ONCE);
-    }
-
-    /** Returns the attribute that begins with an item. A damaged one is reported, and gives null. */
-    private @Nullable Found sound(Item item) {
-        try {
-            Found found = parse(item);
-            long hash = Hashes.xattrNameHash(found.name());
-            if (hash == found.hash() && found.id() != -1L) {
-                return found;
-            }
-            report("xattr item " + item.key() + " has a name with the hash " + hash);
-        } catch (CorruptionException e) {
-            report(e.getMessage());
         }
         return null;
     }

@@ -22,7 +22,6 @@ import org.scoutfs.fs.ExtendedAttributes;
 import org.scoutfs.fs.FsContext;
 import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modification;
-import org.scoutfs.fs.XattrEdit;
 import org.scoutfs.item.ItemWalk;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.lock.ClusterLock;
@@ -119,12 +118,13 @@ public final class Xattrs implements ExtendedAttributes {
         ClusterLock group = fs.locks().lockInode(ino, LockMode.READ);
         items.stripe(ino).readLock().lock();
         try {
-            items.forEach(ino, group, found -> {
+            ItemWalk walk = items.walk(ino, 0, 0, group);
+            for (XattrItems.Found found = items.next(walk); found != null; found = items.next(walk)) {
                 byte[] name = found.name();
                 if (XattrTags.parse(name).orElse(XattrTags.NONE).hide() == hidden) {
                     names.add(name);
                 }
-            });
+            }
         } finally {
             items.stripe(ino).readLock().unlock();
             group.unlock(LockMode.READ);
@@ -172,12 +172,13 @@ public final class Xattrs implements ExtendedAttributes {
         ClusterLock group = fs.locks().lockInode(ino, LockMode.READ);
         items.stripe(ino).readLock().lock();
         try {
-            items.forEach(ino, group, found -> {
+            ItemWalk walk = items.walk(ino, 0, 0, group);
+            for (XattrItems.Found found = items.next(walk); found != null; found = items.next(walk)) {
                 String name = NameText.decode(found.name());
                 if (wanted.test(name)) {
                     values.put(name, NameText.decode(items.value(found, group)));
                 }
-            });
+            }
             return values;
         } finally {
             items.stripe(ino).readLock().unlock();
@@ -198,45 +199,41 @@ public final class Xattrs implements ExtendedAttributes {
         if (XattrName.of(name).isAcl()) {
             acls.set(who, inode, name, value, killSgid);
         } else {
-            boolean _ = change(who, inode, List.of(check(who, inode, new XattrEdit(name, value), flags, null)));
+            boolean _ = setIf(who, inode, name, value, flags, _ -> true);
         }
     }
 
     @Override
     public boolean compareAndSet(Credentials who, Inode inode, byte[] name, byte @Nullable [] expected, byte[] value)
             throws FsException {
-        return changeAll(who, inode, List.of(new XattrEdit(name, value, true, expected)));
-    }
-
-    @Override
-    public boolean changeAll(Credentials who, Inode inode, List<XattrEdit> edits) throws FsException {
         Modification.checkWritable(fs);
-        if (edits.size() > XattrEdit.MAX_EDITS) {
-            throw new FsException(Errno.E2BIG);
-        }
-        List<Checked> checked = new ArrayList<>(edits.size());
-        for (XattrEdit edit : edits) {
-            checked.add(check(who, inode, edit, 0, checked.isEmpty() ? null : checked.getLast().kind));
-        }
-        return change(who, inode, checked);
-    }
-
-    /** An edit that is valid, and that its caller may make. */
-    private record Checked(XattrEdit edit, int flags, XattrName kind, TagEffects effects) {}
-
-    /** @param allowed a kind of names for which the rights were checked just before; null if there is none */
-    private Checked check(Credentials who, Inode inode, XattrEdit edit, int flags, @Nullable XattrName allowed)
-            throws FsException {
-        byte[] name = edit.name();
-        byte[] value = edit.value();
         XattrName kind = XattrName.of(name);
         if (kind.isAcl()) {
             throw new FsException(Errno.EINVAL);
         }
+        return setIf(who, inode, name, value, 0, group -> {
+            if (!who.alreadyChecked()) {
+                kind.checkGet(who, inode.item(), acls, inode, group);
+            }
+            byte[] present = read(inode.ino(), name, group);
+            return Arrays.equals(present, expected) || Arrays.equals(present, value);
+        });
+    }
+
+    /** A test that runs while the inode is locked for a change. */
+    @FunctionalInterface
+    private interface Condition {
+        boolean holds(ClusterLock group) throws FsException;
+    }
+
+    private boolean setIf(
+            Credentials who, Inode inode, byte[] name, byte @Nullable [] value, int flags, Condition condition)
+            throws FsException {
+        XattrName kind = XattrName.of(name);
         if (name.length > Limits.XATTR_NAME_MAX) {
             throw new FsException(Errno.ERANGE);
         }
-        if (!who.alreadyChecked() && kind != allowed) {
+        if (!who.alreadyChecked()) {
             checkSet(who, inode, kind);
         }
         XattrTags tags = XattrTags.parse(name).orElseThrow(() -> new FsException(Errno.EINVAL));
@@ -252,53 +249,19 @@ public final class Xattrs implements ExtendedAttributes {
         if (tags.any() && !who.capable(Capability.SYS_ADMIN)) {
             throw new FsException(Errno.EPERM);
         }
-        return new Checked(edit, flags, kind, TagEffects.of(fs, name, tags));
-    }
-
-    private boolean change(Credentials who, Inode inode, List<Checked> edits) throws FsException {
+        TagEffects effects = TagEffects.of(fs, name, tags);
         try (Modification m = new Modification(fs)) {
             m.lock(inode);
-            ClusterLock group = m.group(inode);
-            boolean inTotals = false;
-            boolean inIndex = false;
-            boolean allocating = false;
-            for (Checked one : edits) {
-                if (one.edit.compares() && !isAsExpected(who, inode, one, group)) {
-                    return false;
-                }
-                inTotals |= one.effects.tags().totl();
-                inIndex |= one.effects.tags().indx();
-                allocating |= one.edit.value() != null;
+            if (!condition.holds(m.group(inode))) {
+                return false;
             }
-            // GroupHold takes these two in the same order.
-            ClusterLock totals = inTotals ? m.lockZone(LockRange.totl()) : null;
-            ClusterLock index = inIndex ? m.lockZone(LockRange.indx()) : null;
+            LockRange zoneRange = effects.zone();
+            ClusterLock zone = zoneRange == null ? null : m.lockZone(zoneRange);
             m.expect(inode, false);
-            m.hold(allocating);
-            InodeItem changed = inode.copyForChange();
-            boolean any = false;
-            try {
-                for (Checked one : edits) {
-                    XattrTags tags = one.effects.tags();
-                    write(inode, changed, one, tags.totl() ? totals : tags.indx() ? index : null, group);
-                    any = true;
-                }
-            } finally {
-                // The edits before a failure have used ids of the inode. One that changed nothing moves meta_seq, too.
-                if (any) {
-                    m.update(inode, changed, false);
-                }
-            }
+            m.hold(value != null);
+            change(m, inode, name, value, flags, kind, effects, zone);
             return true;
         }
-    }
-
-    private boolean isAsExpected(Credentials who, Inode inode, Checked one, ClusterLock group) throws FsException {
-        if (!who.alreadyChecked()) {
-            one.kind.checkGet(who, inode.item(), acls, inode, group);
-        }
-        byte[] present = read(inode.ino(), one.edit.name(), group);
-        return Arrays.equals(present, one.edit.expected()) || Arrays.equals(present, one.edit.value());
     }
 
     /** What a kernel checks before it asks a file system. */
@@ -311,32 +274,41 @@ public final class Xattrs implements ExtendedAttributes {
         }
     }
 
-    private void write(Inode inode, InodeItem changed, Checked one, @Nullable ClusterLock zone, ClusterLock group)
+    private void change(
+            Modification m,
+            Inode inode,
+            byte[] name,
+            byte @Nullable [] value,
+            int flags,
+            XattrName kind,
+            TagEffects effects,
+            @Nullable ClusterLock zone)
             throws FsException {
-        if (one.kind == XattrName.USER && Retention.holds(inode.item())) {
+        if (kind == XattrName.USER && Retention.holds(inode.item())) {
             throw new FsException(Errno.EPERM);
         }
-        byte[] name = one.edit.name();
-        byte[] value = one.edit.value();
+        ClusterLock group = m.group(inode);
         XattrItems.Found old = items.find(inode.ino(), name, group);
-        if (old == null && (one.flags & REPLACE) != 0) {
+        if (old == null && (flags & REPLACE) != 0) {
             throw new FsException(Errno.ENODATA);
         }
-        if (old != null && (one.flags & CREATE) != 0) {
+        if (old != null && (flags & CREATE) != 0) {
             throw new FsException(Errno.EEXIST);
         }
-        one.effects.checkValue(value);
-        boolean nothing = old == null
-                ? value == null
-                : value != null && one.effects.tags().indx();
+        effects.checkValue(value);
+        InodeItem changed = inode.copyForChange();
+        boolean nothing =
+                old == null ? value == null : value != null && effects.tags().indx();
         if (!nothing) {
             inode.setWithoutCapability(false);
-            changes.write(inode.ino(), changed, name, old, value, one.effects, zone, group);
+            changes.write(inode.ino(), changed, name, old, value, effects, zone, group);
             if (!Marks.keepsCtime(name)) {
                 changed.setCtime(fs.now());
             }
             changed.setVersion(changed.version() + 1);
         }
+        // also a change that changed nothing moves meta_seq
+        m.update(inode, changed, false);
     }
 
     @Override

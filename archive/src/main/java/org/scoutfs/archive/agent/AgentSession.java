@@ -279,8 +279,7 @@ final class AgentSession implements AutoCloseable {
                 () -> releases.isBusy() || devices.isReadingBack(),
                 releaser::shortage,
                 mayRelease,
-                this::isReleasingAgent,
-                options);
+                this::isReleasingAgent);
         new SpaceWork(context, marks, offers, options, threads).start();
     }
 

@@ -60,7 +60,6 @@ final class OfferKeeper {
     private final Supplier<String> shortage;
     private final boolean mayLead;
     private final BooleanSupplier leads;
-    private final AgentOptions options;
     private final long startNanos;
 
     /** Whether this agent was the one that releases when {@link #updateOffer} last ran. */
@@ -121,8 +120,7 @@ final class OfferKeeper {
             BooleanSupplier releasesBusy,
             Supplier<String> shortage,
             boolean mayLead,
-            BooleanSupplier leads,
-            AgentOptions options) {
+            BooleanSupplier leads) {
         this.context = context;
         this.clock = context.clock();
         this.pressure = context.pressure();
@@ -131,7 +129,6 @@ final class OfferKeeper {
         this.releasesBusy = releasesBusy;
         this.shortage = shortage;
         this.leads = leads;
-        this.options = options;
         this.mayLead = mayLead;
         this.startNanos = clock.nanoTime();
         this.progressNanos = clock.nanoTime();

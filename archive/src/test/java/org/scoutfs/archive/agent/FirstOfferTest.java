@@ -72,9 +72,8 @@ class FirstOfferTest {
         f.run(() -> {
             f.add(A);
             f.change(settings -> settings.with(Setting.HIGH_WATER, 85L));
-            AgentOptions options = new AgentOptions("/volume", false, false, false, 1, 1, 5000, 250, 60_000, true);
             OfferKeeper keeper =
-                    new OfferKeeper(f.context(), marks(), List.of(), () -> false, () -> "", true, () -> true, options);
+                    new OfferKeeper(f.context(), marks(), List.of(), () -> false, () -> "", true, () -> true);
             f.v.pause(ageSeconds);
 
             assertThat(keeper.updateOffer(new SpaceOffer(60, 3, 7, true, "the store hangs")))

@@ -46,17 +46,6 @@ public final class FileComparison {
     public static VolumeFile.@Nullable Range firstDifference(
             VolumeFile file, Table table, ArchiveRecord record, Progress progress)
             throws FsException, IOException, InterruptedException {
-        return firstDifference(file, table, record, 0, progress);
-    }
-
-    /**
-     * Compares the rest of a file of which the caller has compared some parts.
-     *
-     * @param equalParts the part before which only the holes of the copy are left to compare
-     */
-    public static VolumeFile.@Nullable Range firstDifference(
-            VolumeFile file, Table table, ArchiveRecord record, long equalParts, Progress progress)
-            throws FsException, IOException, InterruptedException {
         long size = record.size();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(VolumeFile.wholeBlocks(Math.min(PART, size)), VolumeFile.BLOCK);
@@ -67,9 +56,6 @@ public final class FileComparison {
             }
             try (StoredObject object = table.open()) {
                 for (long part = next(file, object, 0); part < object.endPart(); part = next(file, object, part + 1)) {
-                    if (part < equalParts && object.nextStored(part) == part) {
-                        continue;
-                    }
                     long bytes = Math.min(PART, size - part * PART);
                     if (!progress.before(bytes)) {
                         return null;

@@ -90,19 +90,15 @@ final class CheckResults {
     Result check(FileStatus file, EarlyChecks early, boolean named, @Nullable List<VolumeFile.Range> parts)
             throws FsException, IOException, InterruptedException {
         checking = true;
-        try (ComparedParts equal = new ComparedParts(volume, file)) {
-            return checkCopies(file, early, equal, named, parts);
+        try {
+            return checkCopies(file, early, named, parts);
         } finally {
             checking = false;
         }
     }
 
     private @Nullable Result checkCopies(
-            FileStatus file,
-            EarlyChecks early,
-            ComparedParts equal,
-            boolean named,
-            @Nullable List<VolumeFile.Range> parts)
+            FileStatus file, EarlyChecks early, boolean named, @Nullable List<VolumeFile.Range> parts)
             throws FsException, IOException, InterruptedException {
         Result held = holds.heldByStore(file);
         Set<ObjectName> compared = new HashSet<>();
@@ -116,10 +112,10 @@ final class CheckResults {
                     stores.call(store, () -> store.inspect(record.location()));
                     continue;
                 }
-                StoredObject table = check.requireSound(file, store, record, early, equal, parts);
+                StoredObject table = check.requireSound(file, store, record, early, parts);
                 holds.storeAnswers(store.id());
                 VolumeFile.Range differs = compared.add(record.object())
-                        ? check.firstDifference(file, store, record, early, equal, table)
+                        ? check.firstDifference(file, store, record, early, table)
                         : null;
                 held = differs == null ? null : differs(file, differs, named);
             } catch (ObjectException e) {

@@ -23,8 +23,6 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.PartSource;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -44,18 +42,6 @@ final class CopyCheck {
 
     /** The maximum number of parts that are examined ahead, to find a run of parts that have to be read. */
     private static final long RUN_PARTS = 128;
-
-    private static final CopyAccess UNVERIFIED = new CopyAccess() {
-        @Override
-        public StoredObject open(Copy copy) throws IOException {
-            return CHECK.open(copy).unverified();
-        }
-
-        @Override
-        public void orderRestore(Copy copy, ColdObjectException cold) throws IOException {
-            CHECK.orderRestore(copy, cold);
-        }
-    };
 
     private final ArchiveContext context;
     private final Volume volume;
@@ -90,7 +76,6 @@ final class CopyCheck {
             ArchiveStore store,
             ArchiveRecord record,
             EarlyChecks early,
-            ComparedParts compared,
             @Nullable List<VolumeFile.Range> freed)
             throws FsException, IOException {
         Copy copy = new Copy(store, record.location());
@@ -103,7 +88,7 @@ final class CopyCheck {
         LongPredicate reads = part -> damaged || needsReading(copy, part, object);
         // Opening a copy with only one part already reads it, so open it only if that part needs reading.
         boolean opens = !object.object.cold() && (record.size() <= PART ? reads.test(0) : damaged || !object.accepted);
-        StoredObject table = opens ? readBack(file, copy, freed, reads, compared) : null;
+        StoredObject table = opens ? readBack(file, copy, freed, reads) : null;
         if (damaged && !context.isStopped()) {
             if (table == null || file.state().offline() > 0) {
                 throw new DamagedObjectException("its copy in " + store.location()
@@ -123,47 +108,10 @@ final class CopyCheck {
 
     /** Reads a copy back to verify it. Returns its checksums; null if it turns out to be cold. */
     private @Nullable StoredObject readBack(
-            FileStatus file,
-            Copy copy,
-            @Nullable List<VolumeFile.Range> freed,
-            LongPredicate reads,
-            ComparedParts compared)
-            throws FsException, IOException {
-        ObjectName contents = copy.location().name();
-        try {
-            StoredObject table = compared.hasAll(contents)
-                    ? read(file, copy, UNVERIFIED, freed, reads, (_, part, bytes) -> compared.equalsDevice(part, bytes))
-                    : null;
-            // After a difference, only the checksums can show whether the copy or the device is wrong.
-            return table != null
-                    ? table
-                    : read(file, copy, CopyAccess.CHECK, freed, reads, (object, part, bytes) -> {
-                        compared.addVerified(contents, object, part, bytes);
-                        return true;
-                    });
-        } catch (ColdObjectException e) {
-            compareRefused(copy.store(), copy.location());
-            return null;
-        }
-    }
-
-    @FunctionalInterface
-    private interface PartVisitor {
-        /** Returns whether the reading goes on. */
-        boolean visit(PartSource object, long part, MemorySegment bytes) throws FsException;
-    }
-
-    /** Returns the checksums of the copy; null if the visitor has ended the reading. */
-    private @Nullable StoredObject read(
-            FileStatus file,
-            Copy copy,
-            CopyAccess access,
-            @Nullable List<VolumeFile.Range> freed,
-            LongPredicate reads,
-            PartVisitor visitor)
+            FileStatus file, Copy copy, @Nullable List<VolumeFile.Range> freed, LongPredicate reads)
             throws FsException, IOException {
         VolumeFile.State state = file.state();
-        try (CopyReader object = stores.read(List.of(copy), access);
+        try (CopyReader object = stores.read(List.of(copy), CopyAccess.CHECK);
                 Arena arena = Arena.ofConfined()) {
             if (object.size() != state.size()) {
                 throw new DamagedObjectException("object " + copy.location().name() + " has " + object.size()
@@ -174,12 +122,13 @@ final class CopyCheck {
             for (VolumeFile.Range range : rangesToCheck(file, freed)) {
                 long end = Math.min(object.endPart(), (range.to() - 1) / PART + 1);
                 part = Math.max(part, range.from() / PART);
-                if (!readParts(object, part, end, reads, buffer, visitor)) {
-                    return null;
-                }
+                readParts(object, part, end, reads, buffer);
                 part = Math.max(part, end);
             }
             return object.table();
+        } catch (ColdObjectException e) {
+            compareRefused(copy.store(), copy.location());
+            return null;
         }
     }
 
@@ -188,13 +137,9 @@ final class CopyCheck {
         stores.run(store, () -> store.tables().compareRefused(location));
     }
 
-    /**
-     * Reads back the parts of a range that {@code reads} selects and that are not holes. Returns false if the visitor
-     * has ended the reading.
-     */
-    private boolean readParts(
-            CopyReader object, long first, long end, LongPredicate reads, MemorySegment buffer, PartVisitor visitor)
-            throws FsException, IOException {
+    /** Reads back the parts of a range that {@code reads} selects and that are not holes. */
+    private void readParts(CopyReader object, long first, long end, LongPredicate reads, MemorySegment buffer)
+            throws IOException {
         long runEnd = first;
         for (long part = object.nextStored(first); part < end && !context.isStopped(); ) {
             for (runEnd = Math.max(runEnd, part); runEnd < end && runEnd - part < RUN_PARTS && reads.test(runEnd); ) {
@@ -202,13 +147,10 @@ final class CopyCheck {
             }
             if (runEnd > part) {
                 object.expect(runEnd);
-                if (!visitor.visit(object, part, object.readPart(part, buffer))) {
-                    return false;
-                }
+                object.readPart(part, buffer);
             }
             part = object.nextStored(part + 1);
         }
-        return true;
     }
 
     /**
@@ -269,7 +211,6 @@ final class CopyCheck {
             ArchiveStore store,
             ArchiveRecord record,
             EarlyChecks early,
-            ComparedParts compared,
             @Nullable StoredObject table)
             throws FsException, IOException, InterruptedException {
         // The online parts of a partly offline file need no comparison, because they were staged from this copy.
@@ -282,7 +223,6 @@ final class CopyCheck {
                     file,
                     () -> table != null ? table : stores.call(store, () -> store.openTable(record.location())),
                     record,
-                    compared.end(record.object()),
                     _ -> !context.isStopped() && file.state().offline() == 0);
         } catch (ColdObjectException e) {
             // Report no difference, because nothing can be compared: the copy is cold, and has no checksums outside

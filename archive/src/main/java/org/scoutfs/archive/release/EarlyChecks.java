@@ -59,9 +59,7 @@ final class EarlyChecks {
             if (batch.size() > 1) {
                 checks.checkSmall(context, check, batch);
             } else {
-                try (ComparedParts parts = new ComparedParts(context.volume(), batch.getFirst())) {
-                    checks.checkOne(context, check, batch.getFirst(), parts);
-                }
+                checks.checkOne(context, check, batch.getFirst());
             }
         } catch (FsException | IOException e) {
             // Ignored: the later check of each file reports the failure.
@@ -78,13 +76,13 @@ final class EarlyChecks {
                 && !context.stores().isPaused(store);
     }
 
-    private void checkOne(ArchiveContext context, CopyCheck check, FileStatus file, ComparedParts parts)
+    private void checkOne(ArchiveContext context, CopyCheck check, FileStatus file)
             throws FsException, IOException, InterruptedException {
         for (ArchiveStore store : context.stores().all()) {
             if (isEarly(context, file, store)) {
                 ArchiveRecord record = Objects.requireNonNull(file.current(store));
-                StoredObject table = check.requireSound(file, store, record, this, parts, null);
-                if (check.firstDifference(file, store, record, this, parts, table) != null || context.isStopped()) {
+                StoredObject table = check.requireSound(file, store, record, this, null);
+                if (check.firstDifference(file, store, record, this, table) != null || context.isStopped()) {
                     return;
                 }
                 sound.add(new Copy(store, record.location()));

@@ -95,6 +95,27 @@ class FiguresInAgentTest {
         });
     }
 
+    /** A volume that was changed from format version 1 has records, but no marks. */
+    @Test
+    void anArchivedFileWithoutMarksIsReleased() throws Exception {
+        run(() -> {
+            long file = v.create("/f", 3 * BLOCK);
+            v.vfs.syncfs();
+            v.agent(ReleasePolicy.NEVER, v.stores, true, false).run();
+            for (long ino : List.of(file, Volume.ROOT)) {
+                for (String name : v.facts(ino).attributes().keySet()) {
+                    if (name.startsWith(Marks.INDEX) || name.equals(Marks.PLAIN + "review")) {
+                        v.set(ino, name, null);
+                    }
+                }
+            }
+
+            v.start(AT_ONCE);
+
+            awaitSums(3, 0);
+        });
+    }
+
     @Test
     void filesThatWereReviewedWithoutTheSumsAreCountedOnce() throws Exception {
         run(() -> {

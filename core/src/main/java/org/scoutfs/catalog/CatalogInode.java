@@ -121,13 +121,6 @@ public record CatalogInode(
         return InodeItem.read(MemorySegment.ofArray(bytes), HEADER, itemBytes(bytes));
     }
 
-    /** Returns a copy of an encoded inode with another item. */
-    public static byte[] withItem(byte[] bytes, InodeItem other) throws CorruptionException {
-        byte[] copy = bytes.clone();
-        other.write(MemorySegment.ofArray(copy), HEADER, itemBytes(bytes));
-        return copy;
-    }
-
     private static int itemBytes(byte[] bytes) throws CorruptionException {
         int length = bytes.length < HEADER || bytes[0] != ITEM ? 0 : Le.i32(MemorySegment.ofArray(bytes), 1);
         if (!InodeItem.isSize(length) || length > bytes.length - HEADER) {

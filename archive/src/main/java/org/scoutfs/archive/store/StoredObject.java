@@ -19,7 +19,6 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     private final Ahead<MemorySegment> ahead;
     private long expectedEnd;
-    private boolean verifies = true;
 
     private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end, StoreLink link) {
         this.bytes = bytes;
@@ -156,16 +155,6 @@ public final class StoredObject implements PartSource, AutoCloseable {
                 : new PartTable.Sparse(footer.form(), table, entryBytes / footer.form().entryBytes, footer.parts());
     }
 
-    /**
-     * Stops verifying parts, for a caller that only compares them with verified bytes. Call it before the first read.
-     *
-     * @return this object
-     */
-    public StoredObject unverified() {
-        verifies = false;
-        return this;
-    }
-
     /** Returns where the object is, for messages. */
     public String where() {
         return bytes.where();
@@ -250,7 +239,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
     /** Reads and verifies a part that is not a hole. Thread-safe. */
     private MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
         MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
-        while (!fetch(part, read) || verifies && !table.matches(part, Digests.of(read))) {
+        while (!fetch(part, read) || !table.matches(part, Digests.of(read))) {
             if (!bytes.useReplacement()) {
                 long from = part * ArchiveStore.PART_BYTES;
                 throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "

@@ -4,6 +4,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
  * An MD5 checksum. Every S3 server checks it when it receives bytes, and makes its ETags from it. It protects against
@@ -23,6 +25,10 @@ record Md5(byte[] bytes) {
     /** Returns the checksum in the form that the header Content-MD5 needs. */
     String base64() {
         return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    PutObjectRequest.Builder addTo(PutObjectRequest.Builder request) {
+        return request.contentMD5(base64()).metadata(Map.of(S3Bucket.DIGEST, hex()));
     }
 
     String hex() {

@@ -102,12 +102,12 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
      * @return the object's ETag; empty if the server names none
      */
     String put(String object, byte[] bytes, Consumer<PutObjectRequest.Builder> more) throws IOException {
-        return put(object, Body.of(bytes), BodySum.MD5, more);
+        return put(object, Body.of(bytes), more);
     }
 
-    String put(String object, Body body, BodySum sum, Consumer<PutObjectRequest.Builder> more) throws IOException {
+    String put(String object, Body body, Consumer<PutObjectRequest.Builder> more) throws IOException {
         PutObjectRequest.Builder request =
-                sum.addTo(PutObjectRequest.builder().bucket(bucket()).key(key(object)), body);
+                Md5.of(body).addTo(PutObjectRequest.builder().bucket(bucket()).key(key(object)));
         more.accept(request);
         PutObjectRequest built = request.build();
         return requests.send(

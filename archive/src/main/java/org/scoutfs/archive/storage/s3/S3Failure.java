@@ -75,11 +75,6 @@ record S3Failure(
         return code.equals("EntityTooLarge") || status == 413;
     }
 
-    /** Whether the server has found that a body does not match its checksum. The second code is MinIO's. */
-    boolean isWrongChecksum() {
-        return code.equals("BadDigest") || code.equals("XAmzContentChecksumMismatch");
-    }
-
     boolean isCertificate() {
         return find(CertificateException.class) != null || find(SSLPeerUnverifiedException.class) != null;
     }

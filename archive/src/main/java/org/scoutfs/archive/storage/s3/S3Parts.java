@@ -17,7 +17,6 @@ final class S3Parts {
     private final S3Bucket bucket;
     private final String name;
     private final String uploadId;
-    private final BodySum sum;
     private final Map<Integer, Part> existingParts;
     private final Runnable atEnd;
 
@@ -27,11 +26,10 @@ final class S3Parts {
      * @param there the parts that the server already has, by number
      * @param atEnd runs when this instance has finished, removed or left the upload
      */
-    S3Parts(S3Bucket bucket, String name, String uploadId, BodySum sum, Map<Integer, Part> there, Runnable atEnd) {
+    S3Parts(S3Bucket bucket, String name, String uploadId, Map<Integer, Part> there, Runnable atEnd) {
         this.bucket = bucket;
         this.name = name;
         this.uploadId = uploadId;
-        this.sum = sum;
         this.existingParts = there;
         this.atEnd = atEnd;
     }
@@ -42,27 +40,24 @@ final class S3Parts {
             throw new RejectedObjectException(
                     "object " + name + " has grown beyond the size that its upload was started for");
         }
-        UploadPartRequest request = request(number, part);
+        Md5 sum = Md5.of(part);
+        UploadPartRequest request = UploadPartRequest.builder()
+                .contentMD5(sum.base64())
+                .bucket(bucket.bucket())
+                .key(bucket.key(name))
+                .uploadId(uploadId)
+                .partNumber(number)
+                .build();
         Part same = existingParts.get(number);
         String etag = same != null
                         && Objects.equals(same.size(), (long) part.length())
                         && same.eTag() != null
-                        && Md5.of(part).matchesETag(same.eTag())
+                        && sum.matchesETag(same.eTag())
                 ? same.eTag()
                 : upload(request, part);
         return CompletedPart.builder()
                 .partNumber(number)
                 .eTag(bucket.required(etag, "the ETag of a part"))
-                .checksumCRC32C(request.checksumCRC32C())
-                .build();
-    }
-
-    UploadPartRequest request(int number, Body part) {
-        return sum.addTo(UploadPartRequest.builder(), part)
-                .bucket(bucket.bucket())
-                .key(bucket.key(name))
-                .uploadId(uploadId)
-                .partNumber(number)
                 .build();
     }
 

@@ -32,7 +32,6 @@ public final class S3Storage implements ObjectStorage {
     private final String location;
     private final S3Bucket bucket;
     private final UnfinishedUploads unfinished;
-    private final CrcProbe checksums;
     private final ColdObjects cold;
     private final Leases locks;
     private final S3Deletion deletion;
@@ -53,7 +52,6 @@ public final class S3Storage implements ObjectStorage {
         this.clock = clock;
         this.random = random;
         this.unfinished = new UnfinishedUploads(bucket, clock);
-        this.checksums = new CrcProbe(bucket, clock, random);
         this.cold = new ColdObjects(bucket, clock);
         this.locks = new Leases(new S3TaggedObjects(bucket), clock, random);
         this.deletion = new S3Deletion(bucket);
@@ -97,7 +95,7 @@ public final class S3Storage implements ObjectStorage {
 
     @Override
     public Upload create(String name, long expectedBytes, StoreLink link) throws IOException {
-        return new S3Upload(bucket, name, expectedBytes, storageClass(name), unfinished, checksums, link);
+        return new S3Upload(bucket, name, expectedBytes, storageClass(name), unfinished, link);
     }
 
     private @Nullable String storageClass(String name) {

@@ -30,7 +30,6 @@ final class S3Upload implements ObjectStorage.Upload {
     private final String name;
     private final @Nullable String storageClass;
     private final UnfinishedUploads unfinished;
-    private final CrcProbe checksums;
     private final StoreLink link;
     private final int partBytes;
     private final long expectedBytes;
@@ -51,14 +50,12 @@ final class S3Upload implements ObjectStorage.Upload {
             long expectedBytes,
             @Nullable String storageClass,
             UnfinishedUploads unfinished,
-            CrcProbe checksums,
             StoreLink link)
             throws IOException {
         this.bucket = bucket;
         this.name = name;
         this.storageClass = storageClass;
         this.unfinished = unfinished;
-        this.checksums = checksums;
         this.link = link;
         this.partBytes = PartSizes.of(name, expectedBytes);
         this.expectedBytes = expectedBytes;
@@ -108,7 +105,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private void guarded(Step step) throws IOException {
         failed = true;
         if (parts == null) {
-            parts = unfinished.resumeOrStart(name, storageClass, checksums.sumFor(name, filled));
+            parts = unfinished.resumeOrStart(name, storageClass);
         }
         try {
             step.run(parts);
@@ -159,7 +156,7 @@ final class S3Upload implements ObjectStorage.Upload {
     public void finish() throws IOException {
         if (parts == null) {
             checksum = ETags.normalize(
-                    bucket.put(name, new Body(List.copyOf(part)), checksums.sumFor(name, filled), this::setClass));
+                    bucket.put(name, new Body(List.copyOf(part)), this::setClass));
         } else {
             guarded(upload -> {
                 sendOnThisThread(upload);

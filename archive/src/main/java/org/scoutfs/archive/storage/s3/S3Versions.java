@@ -175,8 +175,8 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
     private void copyInParts(Version version, @Nullable String storageClass, String what) throws IOException {
         String key = bucket.key(version.name());
         long partBytes = PartSizes.of(version.name(), version.bytes());
-        String id = UnfinishedUploads.start(bucket, version.name(), storageClass, BodySum.MD5);
-        S3Parts upload = new S3Parts(bucket, version.name(), id, BodySum.MD5, Map.of(), () -> {});
+        String id = UnfinishedUploads.start(bucket, version.name(), storageClass);
+        S3Parts upload = new S3Parts(bucket, version.name(), id, Map.of(), () -> {});
         try {
             List<CompletedPart> parts = new ArrayList<>();
             for (long at = 0; at < version.bytes(); at += partBytes) {

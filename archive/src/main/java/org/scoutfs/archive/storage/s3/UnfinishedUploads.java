@@ -52,8 +52,8 @@ final class UnfinishedUploads {
         nextPollNanos = clock.nanoTime();
     }
 
-    /** Resumes the latest unfinished upload of an object that has MD5 or the given checksum, or starts a new one. */
-    S3Parts resumeOrStart(String name, @Nullable String storageClass, BodySum sum) throws IOException {
+    /** Resumes the latest unfinished upload of an object whose parts need no CRC32C, or starts a new one. */
+    S3Parts resumeOrStart(String name, @Nullable String storageClass) throws IOException {
         List<Found> found = list(name);
         found.removeIf(one -> !one.object.equals(name));
         found.sort(Comparator.comparing(
@@ -61,27 +61,25 @@ final class UnfinishedUploads {
         for (Found one : found.reversed()) {
             String id = one.upload.uploadId();
             Listed there = own.contains(id) ? null : parts(name, id);
-            if (there != null && (there.announced != BodySum.CRC.announced() || sum == BodySum.CRC) && own.add(id)) {
+            if (there != null && there.announced != ChecksumAlgorithm.CRC32_C && own.add(id)) {
                 Map<Integer, Part> parts = new HashMap<>();
                 there.parts.forEach(part -> parts.put(part.partNumber(), part));
-                BodySum resumed = there.announced == sum.announced() ? sum : BodySum.MD5;
-                return new S3Parts(bucket, name, id, resumed, parts, () -> own.remove(id));
+                return new S3Parts(bucket, name, id, parts, () -> own.remove(id));
             }
         }
-        String id = start(bucket, name, storageClass, sum);
+        String id = start(bucket, name, storageClass);
         own.add(id);
-        return new S3Parts(bucket, name, id, sum, Map.of(), () -> own.remove(id));
+        return new S3Parts(bucket, name, id, Map.of(), () -> own.remove(id));
     }
 
     /** Starts an upload, and returns its id. */
-    static String start(S3Bucket bucket, String name, @Nullable String storageClass, BodySum sum) throws IOException {
+    static String start(S3Bucket bucket, String name, @Nullable String storageClass) throws IOException {
         String id = bucket.requests()
                 .send(
                         "begin the upload of " + bucket.describe(name),
                         () -> bucket.client()
                                 .createMultipartUpload(request -> request.bucket(bucket.bucket())
                                         .key(bucket.key(name))
-                                        .checksumAlgorithm(sum.announced())
                                         .storageClass(storageClass))
                                 .uploadId());
         return bucket.required(id, "the id of an upload");

@@ -18,8 +18,8 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 record VersionProbe(S3Bucket bucket, String name) {
     Protection run() throws IOException {
         byte[] body = {'a'};
-        PutObjectRequest request = BodySum.MD5
-                .addTo(PutObjectRequest.builder().bucket(bucket.bucket()).key(bucket.key(name)), Body.of(body))
+        PutObjectRequest request = Md5.of(Body.of(body))
+                .addTo(PutObjectRequest.builder().bucket(bucket.bucket()).key(bucket.key(name)))
                 .build();
         String version = bucket.requests()
                 .send(

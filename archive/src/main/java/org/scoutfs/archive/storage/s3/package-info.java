@@ -17,7 +17,7 @@
  *
  * <pre>
  * call              requests
- * put, small create PUT with a checksum; for large contents, first the hourly requests of CrcProbe
+ * put, small create PUT with a checksum
  * create            list uploads; list parts, or begin; PUT for each part; finish; HEAD
  * get, read         GET
  * orderRestore      HEAD, POST; none while the order is not due

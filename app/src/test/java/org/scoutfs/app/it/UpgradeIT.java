@@ -82,7 +82,7 @@ class UpgradeIT {
 
     @Test
     void theOptionsOfTheAgentBecomeSettingsAndTheAgentsOfThatCommitStop() throws Exception {
-        mountWithThatCommit(",file_locks=cluster");
+        mountWithThatCommit("");
         String store = dir.resolve("cold").toString();
         String[] conf = {"--store", store, "--release-after", "0s", "--keep", "0s", "--settle", "0s"};
         Programs.succeed(120, outdated("init", "--store", store));
@@ -100,8 +100,9 @@ class UpgradeIT {
                         .filter(line -> line.startsWith("scoutfs archive "))
                         .toList();
                 assertThat(commands).as(refused.output()).isNotEmpty();
-                String script = "program=(\"$@\"); scoutfs() { \"${program[@]}\" \"$@\"; }\n" + String.join("\n", commands);
-                Programs.succeed(120, with(List.of("bash", "-ec", script, "-"), CommandJvm.command().toArray(String[]::new)));
+                String function = "program=(\"$@\"); scoutfs() { \"${program[@]}\" \"$@\"; }\n";
+                List<String> bash = List.of("bash", "-ec", function + String.join("\n", commands), "-");
+                Programs.succeed(120, with(bash, CommandJvm.command().toArray(String[]::new)));
 
                 agent.start();
                 await().atMost(120, TimeUnit.SECONDS).untilAsserted(() -> assertThat(outdated.log()).contains(REFUSED));
@@ -129,7 +130,8 @@ class UpgradeIT {
         String file = Files.writeString(top().resolve(name), name).toString();
         await().atMost(120, TimeUnit.SECONDS)
                 .pollInterval(1, TimeUnit.SECONDS)
-                .untilAsserted(() -> assertThat(InProcess.run("stat", file).out()).containsPattern("offline_blocks +1"));
+                .untilAsserted(
+                        () -> assertThat(InProcess.run("stat", file).out()).containsPattern("offline_blocks +1"));
     }
 
     private Path top() {

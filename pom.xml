@@ -440,7 +440,7 @@
                             <!-- Where the launcher is, for tests that start real processes. -->
                             <scoutfs.root>${maven.multiModuleProjectDirectory}</scoutfs.root>
                             <!-- As the launcher has it: the JVMs of commands and daemons start faster with their parsed classes. -->
-                            <scoutfs.archive>${project.build.directory}/scoutfs.jsa</scoutfs.archive>
+                            <scoutfs.archive>${project.build.directory}/long.jsa</scoutfs.archive>
                         </systemPropertyVariables>
                         <environmentVariables>
                             <PATH>${env.PATH}:/usr/sbin:/sbin</PATH>

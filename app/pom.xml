@@ -12,11 +12,6 @@
     <name>ScoutFS command</name>
     <description>The scoutfs command</description>
 
-    <properties>
-        <!-- The client for S3 stores, with all that only it needs. -->
-        <s3.groups>software.amazon.awssdk,org.reactivestreams,org.apache.httpcomponents.client5,org.apache.httpcomponents.core5</s3.groups>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>org.scoutfs</groupId>
@@ -78,26 +73,10 @@
                         </goals>
                         <configuration>
                             <includeScope>runtime</includeScope>
-                            <excludeGroupIds>${s3.groups}</excludeGroupIds>
                             <outputDirectory>${project.build.directory}/lib</outputDirectory>
                             <stripVersion>true</stripVersion>
                             <overWriteReleases>true</overWriteReleases>
                             <overWriteSnapshots>true</overWriteSnapshots>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- Apart, since each jar on the class path costs every command time. The launcher adds these for the archive agent. -->
-                        <id>lib-s3</id>
-                        <phase>prepare-package</phase>
-                        <goals>
-                            <goal>copy-dependencies</goal>
-                        </goals>
-                        <configuration>
-                            <includeScope>runtime</includeScope>
-                            <includeGroupIds>${s3.groups}</includeGroupIds>
-                            <outputDirectory>${project.build.directory}/lib/s3</outputDirectory>
-                            <stripVersion>true</stripVersion>
-                            <overWriteReleases>true</overWriteReleases>
                         </configuration>
                     </execution>
                 </executions>
@@ -109,11 +88,41 @@
                     <execution>
                         <id>default-jar</id>
                         <configuration>
+                            <!-- The launcher takes the newest jar, also if only another module has changed. -->
+                            <forceCreation>true</forceCreation>
                             <archive>
                                 <manifest>
                                     <mainClass>org.scoutfs.app.Main</mainClass>
+                                    <addClasspath>true</addClasspath>
+                                    <classpathLayoutType>custom</classpathLayoutType>
+                                    <customClasspathLayout>lib/$${artifact.artifactId}$${dashClassifier?}.jar</customClasspathLayout>
                                 </manifest>
                             </archive>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <configuration>
+                    <executable>java</executable>
+                </configuration>
+                <executions>
+                    <execution>
+                        <!-- The JDK of the toolchain lists the classes, and makes the class archives for itself. -->
+                        <id>class-archives</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <arguments>
+                                <argument>-XX:TieredStopAtLevel=1</argument>
+                                <argument>--class-path=${project.build.directory}/${project.build.finalName}.jar</argument>
+                                <argument>${project.basedir}/../packaging/classes/ListClasses.java</argument>
+                                <argument>${project.basedir}/../packaging/classes/make-archives</argument>
+                            </arguments>
                         </configuration>
                     </execution>
                 </executions>

@@ -84,23 +84,8 @@ build_command() {
 # Modules that jdeps finds, and those that are only looked up by name: signals, and what one needs to look into a daemon.
 make_runtime() {
     "$java_home/bin/jlink" --add-modules java.base,java.logging,java.naming,java.xml,jdk.httpserver,jdk.net,jdk.unsupported,jdk.jcmd,jdk.jfr \
-        --compress zip-6 --vm server --no-header-files --no-man-pages --output "$tree/runtime"
-}
-
-# In the launcher's order, from within $tree.
-classpath() {
-    local jars=(app/target/*.jar app/target/lib/*.jar) IFS=:
-    echo "${jars[*]}"
-}
-
-# Prepares the lists from which keep-version makes its class archives, on the host.
-prepare_commands() {
-    local name
-    for name in commands agent; do
-        (cd -- "$tree" && "$java_home/bin/java" -XX:TieredStopAtLevel=1 -cp "$(classpath):app/target/lib/s3/*" "$root/packaging/classes/Prepare.java" \
-            app/target/lib/picocli.jar "$work/picocli.jar" "$root/packaging/classes/$name.list" "runtime/lib/$name.classlist")
-    done
-    mv -- "$work/picocli.jar" "$tree/app/target/lib/"
+        --compress zip-6 --generate-cds-archive --vm server --no-header-files --no-man-pages --output "$tree/runtime"
+    rm -f -- "$tree"/runtime/lib/server/classes_*.jsa
 }
 
 # Makes $tree: as a source tree that was built, without sources, and with a runtime.
@@ -114,30 +99,12 @@ make_tree() {
         esac
     done
     cp -- "$jar" "$tree/app/target/"
-    cp -r -- "${jar%/*}/lib" "$tree/app/target/"
+    cp -r -- "${jar%/*}"/{lib,short.classes,long.classes} "$tree/app/target/"
     cp -r -- "$root"/{scoutfs,README.md,CHANGELOG.md,SECURITY.md,LICENSE,docs,packaging} "$tree/"
-    rm -r -- "$tree"/packaging/{build.sh,classes,package,release} "$tree/docs/dev"
+    rm -r -- "$tree"/packaging/{build.sh,classes/*.java,package,release} "$tree/docs/dev"
     make_runtime
-    prepare_commands
     chmod -R u=rwX,go=rX -- "$tree"
     find "$tree" -exec touch -h -d "@$SOURCE_DATE_EPOCH" -- {} +
-}
-
-# The JVM's default archive, with our classes besides its own. It has the same bytes in each build: its list is recorded, and its paths are relative.
-make_archive() {
-    local jar
-    {
-        cat -- "$tree/runtime/lib/classlist" "$root"/packaging/classes/{commands,others}.list | sed '/^#/d; /^@cp /d; s/ id: [0-9]*$//'
-        for jar in "$tree"/app/target/*.jar "$tree"/app/target/lib/scoutfs-*.jar; do
-            "$java_home/bin/jar" --list --file "$jar" | sed -n '/-info\.class$/d; /^META-INF/d; s/\.class$//p'
-        done
-    } | sort -u > "$work/sorted"
-    # classes before the lambdas in them
-    { grep -v '^@' "$work/sorted"; grep '^@' "$work/sorted"; } > "$work/classes"
-    (cd -- "$tree" && runtime/bin/java -Xshare:dump -Xmx256m -XX:+UseSerialGC -XX:SharedClassListFile="$work/classes" --enable-native-access=ALL-UNNAMED \
-        -cp "$(classpath)") > "$work/log" 2>&1 || die "$(< "$work/log")"
-    chmod 644 -- "$tree"/runtime/lib/server/*.jsa
-    find "$tree/runtime/lib/server" -exec touch -d "@$SOURCE_DATE_EPOCH" -- {} +
 }
 
 # Makes $stage: what the packages of distributions put where.
@@ -210,7 +177,6 @@ say 'building the command ...'
 build_command
 say 'making its Java runtime ...'
 make_tree
-make_archive
 for kind in "${kinds[@]}"; do
     say "packing $kind ..."
     [[ $kind == tar || -d $stage ]] || make_stage

@@ -21,19 +21,14 @@ done
 [[ -n $jar ]] || { echo "not built yet: run '$root/scoutfs --version' once, or 'mvn package'" >&2; exit 1; }
 
 home=$dest/lib/scoutfs
-install -d "$home/app/target/lib/s3" "$dest/bin" "$dest/sbin"
-rm -f -- "$home"/app/target/*.jar "$home"/app/target/lib/{,s3/}*.jar
-rm -rf -- "$home/runtime"
-same_time=()
+rm -rf -- "$home/app" "$home/runtime"
+install -d "$home/app/target/lib" "$dest/bin" "$dest/sbin"
 if [[ -d $root/runtime ]]; then
-    # Its archive of parsed classes is for jars of just this time.
-    same_time=(--preserve-timestamps)
     cp -a --no-preserve=ownership -- "$root/runtime" "$home/runtime"
 fi
-install -m 644 "${same_time[@]}" "$jar" "$home/app/target/"
-install -m 644 "${same_time[@]}" "${jar%/*}"/lib/*.jar "$home/app/target/lib/"
-install -m 644 "${same_time[@]}" "${jar%/*}"/lib/s3/*.jar "$home/app/target/lib/s3/"
-install -m 755 "$root/scoutfs" "$root"/packaging/{keep-version,link-configuration} "$home/"
+install -m 644 "$jar" "${jar%/*}"/*.classes "$home/app/target/"
+install -m 644 "${jar%/*}"/lib/*.jar "$home/app/target/lib/"
+install -m 755 "$root/scoutfs" "$root"/packaging/{keep-version,link-configuration,classes/make-archives} "$home/"
 ln -sfn ../lib/scoutfs/scoutfs "$dest/bin/scoutfs"
 # where the reference's package has it
 ln -sfn ../lib/scoutfs/scoutfs "$dest/sbin/scoutfs"
@@ -74,8 +69,8 @@ sed -i "s|/usr/libexec|$prefix/libexec|" "$agent"/fence-*
 for unit in "$root"/packaging/scoutfs-*.{service,timer} "$root"/packaging/monitoring/scoutfs-*.service; do
     sed "s|/usr/|$prefix/|g" "$unit" > "$dest/lib/systemd/system/${unit##*/}"
 done
-# Pages of an earlier release may have other names.
-rm -rf -- "$dest"/share/doc/scoutfs/{spec,decisions} "$dest"/share/doc/scoutfs/*.md
+# Installed pages may have names that are no longer used.
+rm -f -- "$dest"/share/doc/scoutfs/*.md
 install -m 644 "$root"/docs/*.* "$dest/share/doc/scoutfs/"
 install -d "$dest/share/doc/scoutfs/monitoring"
 install -m 644 "$root"/packaging/monitoring/{dashboard.json,scoutfs.rules.yml} "$dest/share/doc/scoutfs/monitoring/"
@@ -96,8 +91,6 @@ for page in "$root"/packaging/man/*.[578]; do
 done
 "$home/scoutfs" man-page > "$man/man8/scoutfs.8"
 "$home/scoutfs" completion bash > "$completions/scoutfs"
-# what these two runs have left for the next one is of this place
-rm -f -- "$home"/app/target/*.jsa "$home/app/target/scoutfs.place"
 
 echo "installed $prefix/bin/scoutfs, the helpers in $prefix/sbin, the fence agent in $prefix/libexec/scoutfs-fenced"
 if [[ -z ${DESTDIR:-} && $(readlink -f -- "$prefix/sbin") != "$(readlink -f -- /sbin)" ]]; then

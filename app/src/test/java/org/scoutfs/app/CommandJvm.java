@@ -1,12 +1,9 @@
 package org.scoutfs.app;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.ClassPath;
@@ -17,7 +14,7 @@ import org.scoutfs.app.mount.ClassPath;
  */
 public final class CommandJvm {
     private static final String ARCHIVE = "scoutfs.archive";
-    private static final @Nullable String archive = archive();
+    private static final @Nullable String archive = System.getProperty(ARCHIVE);
     private static final boolean hugePages = hasHugePages();
 
     private CommandJvm() {}
@@ -36,12 +33,8 @@ public final class CommandJvm {
             command.add("-XX:+UseTransparentHugePages");
         }
         if (archive != null) {
-            command.addAll(List.of(
-                    "-XX:SharedArchiveFile=" + archive,
-                    "-XX:+AutoCreateSharedArchive",
-                    "-Xlog:cds=off",
-                    "-Xlog:cds+dynamic=off",
-                    "-D" + ARCHIVE + "=" + archive));
+            command.addAll(
+                    List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off,aot*=off", "-D" + ARCHIVE + "=" + archive));
         }
         command.addAll(List.of("-cp", ClassPath.ofCommand(), "org.scoutfs.app.Main"));
         command.addAll(List.of(words));
@@ -56,25 +49,5 @@ public final class CommandJvm {
         } catch (IOException e) {
             return false;
         }
-    }
-
-    /** One of earlier jars would not be used, nor replaced. Another process of the tests may look at the same time. */
-    private static @Nullable String archive() {
-        String name = System.getProperty(ARCHIVE);
-        if (name == null) {
-            return null;
-        }
-        File archive = new File(name);
-        boolean outdated = Arrays.stream(ClassPath.ofCommand().split(File.pathSeparator, -1))
-                .anyMatch(jar -> new File(jar).lastModified() > archive.lastModified());
-        if (outdated) {
-            try {
-                Files.deleteIfExists(archive.toPath());
-                Files.deleteIfExists(archive.toPath().resolveSibling("scoutfs-daemon.jsa"));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-        return name;
     }
 }

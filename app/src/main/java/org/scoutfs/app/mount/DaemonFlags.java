@@ -16,7 +16,7 @@ import org.scoutfs.mount.MountOptions;
  * names another collector, {@code SCOUTFS_DAEMON_JAVA_OPTS} adds to them.
  */
 final class DaemonFlags {
-    /** Set by the launcher script: the archive of parsed classes that commands use. */
+    /** Set by the launcher script: the class archive for long commands and daemons. */
     private static final String ARCHIVE = "scoutfs.archive";
 
     private static final long USUAL_HEAP_BYTES = 1L << 30;
@@ -65,28 +65,14 @@ final class DaemonFlags {
             flags.add(
                     "-XX:HeapDumpPath=" + NameText.of(logFile.resolveSibling("").toAbsolutePath()));
         }
-        addArchive(flags);
+        String archive = System.getProperty(ARCHIVE);
+        if (archive != null && Files.isReadable(Path.of(archive))) {
+            flags.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds*=off,aot*=off"));
+        }
         String more = environment.get("SCOUTFS_DAEMON_JAVA_OPTS");
         if (more != null && !more.isBlank()) {
             flags.addAll(Arrays.asList(more.trim().split("\\s+")));
         }
         return flags;
-    }
-
-    /** One of the daemon's own: it loads other classes than short commands do. Written when the first daemon ends. */
-    private static void addArchive(List<String> flags) {
-        String commands = System.getProperty(ARCHIVE);
-        if (commands == null) {
-            return;
-        }
-        Path archive = Path.of(commands).resolveSibling("scoutfs-daemon.jsa");
-        if (Files.isWritable(archive.toAbsolutePath().getParent())) {
-            flags.addAll(List.of(
-                    "-XX:SharedArchiveFile=" + archive,
-                    "-XX:+AutoCreateSharedArchive",
-                    "-Xshare:auto",
-                    "-Xlog:cds=off",
-                    "-Xlog:cds+dynamic=off"));
-        }
     }
 }

@@ -2,7 +2,6 @@ package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,12 +112,6 @@ final class ArchiveAgent implements AutoCloseable {
                                 .split(" "))
                         .filter(word -> !word.isEmpty())
                         .toList());
-        // An archive that was made with more jars would be of no use to the other commands.
-        words.remove("-XX:+AutoCreateSharedArchive");
-        // as the launcher has it for the commands of 'scoutfs archive'
-        int classPath = words.indexOf("-cp") + 1;
-        Path jar = Path.of(words.get(classPath).split(File.pathSeparator, 2)[0]);
-        words.set(classPath, words.get(classPath) + File.pathSeparator + jar.resolveSibling("lib/s3/*"));
         return words;
     }
 

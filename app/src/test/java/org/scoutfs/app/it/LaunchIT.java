@@ -2,11 +2,12 @@ package org.scoutfs.app.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -239,11 +240,14 @@ class LaunchIT {
         Path target = Files.createDirectories(tree.resolve("app/target"));
         Path lib = Files.createDirectory(target.resolve("lib"));
         Files.copy(ROOT.resolve("scoutfs"), tree.resolve("scoutfs"));
-        String[] jars = ClassPath.ofCommand().split(File.pathSeparator, -1);
-        for (String jar : jars) {
-            Files.copy(
-                    Path.of(jar),
-                    (jar.equals(jars[0]) ? target : lib).resolve(Path.of(jar).getFileName()));
+        Path jar = Path.of(ClassPath.ofCommand());
+        for (Path file : List.of(jar, jar.resolveSibling("short.jsa"), jar.resolveSibling("long.jsa"))) {
+            Files.copy(file, target.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(jar.resolveSibling("lib"), "*.jar")) {
+            for (Path file : jars) {
+                Files.copy(file, lib.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
+            }
         }
     }
 

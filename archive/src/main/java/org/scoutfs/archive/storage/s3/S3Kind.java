@@ -19,21 +19,13 @@ public final class S3Kind implements StorageKind {
 
     @Override
     public ObjectStorage open(String place, StorageOptions options, Host host) throws IOException {
-        try {
-            return S3Storage.open(
-                    place, options, S3Environment.ofProcess(options.mountPoint()), host.clock(), host.random());
-        } catch (NoClassDefFoundError e) {
-            throw withoutLibrary(place, e);
-        }
+        return S3Storage.open(
+                place, options, S3Environment.ofProcess(options.mountPoint()), host.clock(), host.random());
     }
 
     @Override
     public String fullPlace(String place, StorageOptions options) throws IOException {
-        try {
-            return FullPlace.of(place, options, S3Environment.ofProcess(options.mountPoint()));
-        } catch (NoClassDefFoundError e) {
-            throw withoutLibrary(place, e);
-        }
+        return FullPlace.of(place, options, S3Environment.ofProcess(options.mountPoint()));
     }
 
     /**
@@ -47,12 +39,5 @@ public final class S3Kind implements StorageKind {
                 ? S3Name.parse(fullPlace).options().getOrDefault(S3Settings.ENDPOINT, "")
                 : "";
         return endpoint.startsWith("http://") && !LOOPBACK.matcher(endpoint).matches() ? endpoint : "";
-    }
-
-    private static IOException withoutLibrary(String place, NoClassDefFoundError cause) {
-        return new IOException(
-                "cannot reach " + place + ", since the library for S3 is not on the class path of this command:"
-                        + " start it with the script 'scoutfs', and check that lib/s3 is installed",
-                cause);
     }
 }

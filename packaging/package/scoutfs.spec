@@ -8,7 +8,7 @@ AutoReqProv: no
 Requires: bash, coreutils, grep, util-linux, glibc >= @GLIBC@
 Recommends: logrotate
 
-# Files are packed as they are: the archive of parsed classes is for just these.
+# Files are packed as they are: the runtime's class archive is for just these.
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global _build_id_links none
@@ -33,7 +33,6 @@ if [ "$1" = 0 ]; then
     /usr/lib/scoutfs/hook removing
 fi
 
-# Daemons that ran from a source tree's installation have left archives of parsed classes.
 %postun
 if [ "$1" = 0 ]; then
     rm -rf /usr/lib/scoutfs

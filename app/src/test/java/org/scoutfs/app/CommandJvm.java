@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.ClassPath;
 
 /**
- * The java program and options that run the {@code scoutfs} command of this build, with an archive of parsed classes as
- * the launcher script has it.
+ * The java program and options that run the {@code scoutfs} command of this build, with the build's class
+ * archive.
  */
 public final class CommandJvm {
     private static final String ARCHIVE = "scoutfs.archive";

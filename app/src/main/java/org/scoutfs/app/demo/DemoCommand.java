@@ -15,8 +15,10 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.VolumeLayout;
+import org.scoutfs.fs.Capability;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -110,8 +112,11 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
     }
 
     /** Returns why the engine must run in this process; empty if the tour can use FUSE. */
-    private static String obstacle() {
-        return FuseAccess.isRoot() ? FuseAccess.obstacle() : "not root";
+    private static String obstacle() throws IOException {
+        // An agent opens files by their numbers. Root may lack that right in a container.
+        long rights = Long.parseUnsignedLong(ProcessFiles.PROC.status(ProcessFiles.SELF, "CapEff"), 16);
+        boolean root = FuseAccess.isRoot() && (rights >>> Capability.DAC_READ_SEARCH.number() & 1) != 0;
+        return root ? FuseAccess.obstacle() : "not root, or without all rights of root";
     }
 
     private DemoFiles files() throws IOException {

@@ -74,11 +74,7 @@ final class DaemonProcess {
         }
     }
 
-    /**
-     * Ends the process, whatever threads are left: the command waits for the end of the pipe. Not by
-     * {@link System#exit}: if there is no archive of parsed classes yet the JVM would write one first, and with the few
-     * that a failed mount needs all later daemons would start slowly.
-     */
+    /** Ends the process, whatever threads are left: the command waits for the end of the pipe. */
     private static void fail(PrintWriter pipe, FsException e) {
         MountIdent.run(MountDaemon.NO_VOLUME_YET, () -> LOG.log(System.Logger.Level.ERROR, e.getMessage(), defect(e)));
         String oneLine = String.valueOf(e.getMessage()).replace('\n', ' ');

@@ -33,6 +33,6 @@ class FreshDebianIT {
         System.out.println(result.output());
         Needs.that(result.exitCode() != NO_DEBIAN, "a Debian mirror", result.output());
         assertThat(result.exitCode()).as(result.output()).isZero();
-        assertThat(result.output()).containsSubsequence("is as copied", " s: ./scoutfs demo\n");
+        assertThat(result.output()).containsSubsequence("got every byte", " s: ./scoutfs demo\n");
     }
 }

@@ -50,7 +50,7 @@ class LaunchIT {
         }
     }
 
-    /** The JVM's archive of parsed classes, made by the first run, names the jars by their paths. */
+    /** The class archives of the build name the jars by their paths. */
     @Test
     void aMovedTreeMountsWithItsOwnJars() throws Exception {
         Path first = Files.createDirectory(dir.resolve("first"));
@@ -69,7 +69,7 @@ class LaunchIT {
 
         ProcessHandle daemon = LocalMounts.daemonOf(volume.mountPoint());
         assertThat(Files.readString(Path.of("/proc", Long.toString(daemon.pid()), "cmdline")))
-                .contains(moved + "/app/target/lib/")
+                .contains(moved + "/app/target/scoutfs-app-")
                 .doesNotContain(first + "/");
         volume.unmount();
     }

@@ -21,7 +21,7 @@ class AuditLogTest {
                 "archive rules --set f",
                 "archive store lose a",
                 "archive store set a --upload-limit 0",
-                "archive verify --all --mend",
+                "archive verify --all --repair",
                 "archive store rewind s3://b --to 1h",
                 "remove a",
                 "tape lose A1",

@@ -40,9 +40,6 @@ final class KeptAttributes {
 
     /** Owner, group and permissions that a copy gets. */
     record Ownership(int uid, int gid, int mode) {
-        static Ownership of(Attributes a) {
-            return new Ownership(a.uid(), a.gid(), a.mode() & Modes.PERMISSIONS);
-        }
     }
 
     /** @param nowUid owner of the copy so far */

@@ -66,10 +66,6 @@ public final class WalkReply {
 
     /** What was answered, as a caller reads it. */
     public record Answer(List<BulkEntry> entries, long files, long directories, long blocks, MemorySegment next) {
-        /** Whether everything was seen. */
-        public boolean isLast() {
-            return next.byteSize() == 0;
-        }
     }
 
     /** Entries keep their data where it is. */

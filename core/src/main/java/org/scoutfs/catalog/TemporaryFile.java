@@ -71,10 +71,6 @@ public final class TemporaryFile implements AutoCloseable {
         }
     }
 
-    public FileChannel channel() {
-        return channel;
-    }
-
     public String name() {
         return "a temporary file in " + NameText.of(folder);
     }

@@ -134,10 +134,6 @@ public final class VolumeScrub implements AutoCloseable {
         cache.onUnreadable((ref, why) -> unreadable.put(ref, String.valueOf(why.getMessage())));
     }
 
-    public long fsid() {
-        return cache.fsid();
-    }
-
     /** Bytes of metadata read so far. */
     public long readBytes() {
         return pace.bytes();

@@ -4,16 +4,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** One monotonically increasing count. Any thread may add to it. */
 public final class Counter {
-    private final String name;
     private final LongAdder count = new LongAdder();
 
-    Counter(String name) {
-        this.name = name;
-    }
-
-    public String name() {
-        return name;
-    }
+    Counter() {}
 
     public void increment() {
         count.increment();

@@ -22,7 +22,7 @@ public final class Counters {
 
     /** The counter of this name, made on first use; the same object for the same name. */
     public Counter get(String name) {
-        return counters.computeIfAbsent(name, Counter::new);
+        return counters.computeIfAbsent(name, _ -> new Counter());
     }
 
     /**

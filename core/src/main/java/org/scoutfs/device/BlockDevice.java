@@ -67,16 +67,6 @@ public interface BlockDevice extends AutoCloseable {
     void flush() throws IOException;
 
     /**
-     * Gives the storage of a range back if the device can.
-     *
-     * @return true: the range now reads as zeros (stable after a flush, as if written); false: not supported, nothing
-     *     changed
-     */
-    default boolean discard(long offset, long lengthBytes) throws IOException {
-        return false;
-    }
-
-    /**
      * Declares that the owner of {@code id} lives, to everybody on this machine who has the same device open; until
      * this open is closed or the process ends, however it ends. Nothing is written.
      *

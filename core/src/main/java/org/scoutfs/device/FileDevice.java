@@ -333,31 +333,6 @@ public final class FileDevice implements BlockDevice {
         }
     }
 
-    @Override
-    public boolean discard(long offset, long lengthBytes) throws DeviceException {
-        Transfers.checkWritable(this, "discard", offset, lengthBytes);
-        begin("discard", offset, lengthBytes);
-        try {
-            if (lengthBytes == 0) {
-                return true;
-            }
-            int mode = Libc.FALLOC_FL_PUNCH_HOLE | Libc.FALLOC_FL_KEEP_SIZE;
-            int result;
-            do {
-                result = Libc.fallocate(fd, mode, offset, lengthBytes);
-            } while (result == -Errno.EINTR.number());
-            if (result == -Errno.EOPNOTSUPP.number() || result == -Errno.ENOSYS.number()) {
-                return false;
-            }
-            if (result < 0) {
-                throw new DeviceException(name, "discard", offset, lengthBytes, -result);
-            }
-            return true;
-        } finally {
-            inFlight.exit();
-        }
-    }
-
     /** Waits for transfers under way, then closes; further calls do nothing. */
     @Override
     public void close() throws IOException {

@@ -21,9 +21,6 @@ final class Libc {
     static final int LOCK_EX = 2;
     static final int LOCK_NB = 4;
 
-    static final int FALLOC_FL_KEEP_SIZE = 1;
-    static final int FALLOC_FL_PUNCH_HOLE = 2;
-
     /** The most segments one preadv or pwritev takes. */
     static final int IOV_MAX = 1024;
 
@@ -39,7 +36,6 @@ final class Libc {
     private static final CFunction LSEEK = CFunction.ofLong("lseek");
     private static final CFunction STATX = CFunction.ofInt("statx");
     private static final CFunction FDATASYNC = CFunction.ofInt("fdatasync");
-    private static final CFunction FALLOCATE = CFunction.ofInt("fallocate");
     private static final CFunction FCNTL = CFunction.ofInt("fcntl");
     private static final CFunction PREAD = CFunction.ofLong("pread");
     private static final CFunction PWRITE = CFunction.ofLong("pwrite");
@@ -104,10 +100,6 @@ final class Libc {
 
     static int fdatasync(int fd) {
         return (int) FDATASYNC.call(fd);
-    }
-
-    static int fallocate(int fd, int mode, long offset, long lengthBytes) {
-        return (int) FALLOCATE.call(fd, mode, offset, lengthBytes);
     }
 
     /**

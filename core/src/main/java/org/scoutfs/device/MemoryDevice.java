@@ -123,14 +123,6 @@ public final class MemoryDevice implements BlockDevice {
     }
 
     @Override
-    public boolean discard(long offset, long lengthBytes) throws DeviceException {
-        Transfers.checkWritable(this, "discard", offset, lengthBytes);
-        check("discard", offset, lengthBytes);
-        contents.discard(offset, lengthBytes);
-        return true;
-    }
-
-    @Override
     public void close() {
         closed.set(true);
         contents.alive.values().remove(this);
@@ -218,23 +210,6 @@ public final class MemoryDevice implements BlockDevice {
                 long length = Math.min(src.byteSize() - done, CHUNK_BYTES - within);
                 MemorySegment chunk = chunks.computeIfAbsent(position / CHUNK_BYTES, number -> newChunk());
                 MemorySegment.copy(src, done, chunk, within, length);
-                done += length;
-            }
-        }
-
-        void discard(long offset, long lengthBytes) {
-            for (long done = 0; done < lengthBytes; ) {
-                long position = offset + done;
-                long within = position % CHUNK_BYTES;
-                long length = Math.min(lengthBytes - done, CHUNK_BYTES - within);
-                if (length == CHUNK_BYTES) {
-                    chunks.remove(position / CHUNK_BYTES);
-                } else {
-                    MemorySegment chunk = chunks.get(position / CHUNK_BYTES);
-                    if (chunk != null) {
-                        chunk.asSlice(within, length).fill((byte) 0);
-                    }
-                }
                 done += length;
             }
         }

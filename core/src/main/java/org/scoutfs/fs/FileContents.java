@@ -33,13 +33,8 @@ public interface FileContents {
      */
     int write(Inode inode, int openFlags, long offset, MemorySegment src, boolean killSuidgid) throws FsException;
 
-    /** Writes what was stored through a mapping; never waits for other, offline parts of the file. */
-    default int writeMapped(Inode inode, long offset, MemorySegment src) throws FsException {
-        return writeMapped(inode, offset, src, false);
-    }
-
     /**
-     * As {@link #writeMapped(Inode, long, MemorySegment)}.
+     * Writes what was stored through a mapping; never waits for other, offline parts of the file.
      *
      * @param keepTimes it was stored before the times of the file were set
      */

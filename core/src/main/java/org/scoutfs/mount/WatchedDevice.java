@@ -159,11 +159,6 @@ final class WatchedDevice implements BlockDevice {
     }
 
     @Override
-    public boolean discard(long offset, long lengthBytes) throws IOException {
-        return below.discard(offset, lengthBytes);
-    }
-
-    @Override
     public boolean markAlive(long id) throws IOException {
         return below.markAlive(id);
     }

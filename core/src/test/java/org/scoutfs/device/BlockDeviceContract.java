@@ -97,7 +97,7 @@ abstract class BlockDeviceContract {
             int length = ALIGNMENT * (random.nextInt(8) == 0 ? random.nextInt(400) : random.nextInt(20));
             int offset = ALIGNMENT * random.nextInt((SIZE_BYTES - length) / ALIGNMENT + 1);
             MemorySegment[] segments = pieces(random, length);
-            switch (random.nextInt(6)) {
+            switch (random.nextInt(5)) {
                 case 0, 1 -> {
                     fill(random, segments);
                     device.writeGather(offset, segments);
@@ -116,16 +116,11 @@ abstract class BlockDeviceContract {
                     new SegmentCursor(segments).copyTo(MemorySegment.ofArray(read));
                     assertThat(read).isEqualTo(Arrays.copyOfRange(model, offset, offset + length));
                 }
-                case 4 -> {
+                default -> {
                     MemorySegment whole = memory(random, length);
                     device.read(offset, whole);
                     assertThat(whole.mismatch(MemorySegment.ofArray(model).asSlice(offset, length)))
                             .isEqualTo(-1);
-                }
-                default -> {
-                    if (device.discard(offset, length)) {
-                        Arrays.fill(model, offset, offset + length, (byte) 0);
-                    }
                 }
             }
         }
@@ -183,7 +178,6 @@ abstract class BlockDeviceContract {
         device.write(0, MemorySegment.NULL);
         device.writeGather(0);
         device.readScatter(ALIGNMENT, MemorySegment.NULL, MemorySegment.NULL);
-        device.discard(0, 0);
     }
 
     @Test
@@ -195,7 +189,6 @@ abstract class BlockDeviceContract {
         assertThatThrownBy(() -> device.read(0, unit.asSlice(0, 512))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> device.writeGather(0, unit, unit.asSlice(1)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> device.discard(0, 1)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -213,7 +206,6 @@ abstract class BlockDeviceContract {
         assertErrno(Errno.EIO, () -> device.write(lastUnit, two));
         assertErrno(Errno.EIO, () -> device.writeGather(SIZE_BYTES, two));
         assertErrno(Errno.EIO, () -> device.readScatter(Long.MAX_VALUE & -ALIGNMENT, two));
-        assertErrno(Errno.EIO, () -> device.discard(lastUnit, 2L * ALIGNMENT));
         assertThat(firstByte(device, lastUnit)).isZero();
         assertThat(device.sizeBytes()).isEqualTo(SIZE_BYTES);
     }
@@ -232,7 +224,6 @@ abstract class BlockDeviceContract {
         BlockDevice readOnly = open(Access.READ_ONLY);
         assertErrno(Errno.EROFS, () -> readOnly.write(0, filled(ALIGNMENT, 1)));
         assertErrno(Errno.EROFS, () -> readOnly.writeGather(0, filled(ALIGNMENT, 1)));
-        assertErrno(Errno.EROFS, () -> readOnly.discard(0, ALIGNMENT));
         assertThat(firstByte(readOnly, 0)).isZero();
     }
 
@@ -246,7 +237,6 @@ abstract class BlockDeviceContract {
         assertErrno(Errno.EBADF, () -> device.readScatter(0, unit));
         assertErrno(Errno.EBADF, () -> device.writeGather(0, unit));
         assertErrno(Errno.EBADF, () -> device.flush());
-        assertErrno(Errno.EBADF, () -> device.discard(0, ALIGNMENT));
     }
 
     @Test

@@ -84,13 +84,6 @@ public final class FaultDevice implements BlockDevice {
     }
 
     @Override
-    public boolean discard(long offset, long lengthBytes) throws DeviceException {
-        Transfers.checkWritable(this, "discard", offset, lengthBytes);
-        disk.discard(this, offset, lengthBytes);
-        return true;
-    }
-
-    @Override
     public void close() {
         closes.incrementAndGet();
     }

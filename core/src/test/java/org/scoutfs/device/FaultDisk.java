@@ -97,8 +97,7 @@ public final class FaultDisk {
     public enum Operation {
         READ,
         WRITE,
-        FLUSH,
-        DISCARD;
+        FLUSH;
 
         String verb() {
             return name().toLowerCase(Locale.ROOT);
@@ -291,11 +290,6 @@ public final class FaultDisk {
         byte[] data = new byte[Math.toIntExact(Transfers.totalBytes(srcs))];
         new SegmentCursor(srcs).copyTo(MemorySegment.ofArray(data));
         change(begin(device, Operation.WRITE, offset, data.length), data);
-    }
-
-    /** A discarded range is like one written with zeros. */
-    void discard(FaultDevice device, long offset, long lengthBytes) throws DeviceException {
-        change(begin(device, Operation.DISCARD, offset, lengthBytes), new byte[Math.toIntExact(lengthBytes)]);
     }
 
     void flush(FaultDevice device) throws DeviceException {

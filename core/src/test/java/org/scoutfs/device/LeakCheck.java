@@ -93,11 +93,6 @@ public final class LeakCheck implements AutoCloseable {
         }
 
         @Override
-        public boolean discard(long offset, long lengthBytes) throws IOException {
-            return device.discard(offset, lengthBytes);
-        }
-
-        @Override
         public void close() throws IOException {
             closes.incrementAndGet();
             device.close();

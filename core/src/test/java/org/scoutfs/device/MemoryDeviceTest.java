@@ -19,8 +19,6 @@ class MemoryDeviceTest extends BlockDeviceContract {
         assertThat(large.allocatedBytes()).isZero();
         large.write((64L << 40) - 4096, filled(4096, 1));
         assertThat(large.allocatedBytes()).isEqualTo(64 << 10);
-        large.discard((64L << 40) - (64 << 10), 64 << 10);
-        assertThat(large.allocatedBytes()).isZero();
     }
 
     @Test

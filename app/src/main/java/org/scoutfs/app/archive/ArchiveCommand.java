@@ -6,9 +6,6 @@ import org.scoutfs.app.usercommands.SumsCommand;
 import org.scoutfs.app.usercommands.UnpinCommand;
 import org.scoutfs.common.command.CommandWithHelp;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code scoutfs archive}: the parent of all archive subcommands. */
 @Command(
@@ -49,15 +46,9 @@ import picocli.CommandLine.Spec;
             PruneCommand.class
         })
 public final class ArchiveCommand extends CommandWithHelp implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets this field before run().
-    private CommandSpec spec;
-
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "name what to do: store, settings, run, status, verify, release, stage, state, sums, pin, unpin,"
+        throw mistake("name what to do: store, settings, run, status, verify, release, stage, state, sums, pin, unpin,"
                         + " rules, explain, log, ls, deleted, undelete, requests, restore, adopt, prune");
     }
 }

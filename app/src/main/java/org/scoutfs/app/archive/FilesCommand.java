@@ -15,19 +15,13 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Base class for commands that work on files of a mounted volume and their copies in its stores. The exit code is 1
  * unless the command succeeded for all files.
  */
 abstract class FilesCommand extends CommandWithHelp implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
-    private CommandSpec spec;
-
     @Mixin
     private ArchiveTarget target = new ArchiveTarget();
 
@@ -66,19 +60,15 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
         return runWithStores();
     }
 
-    final ArchiveTarget target() {
-        return target;
-    }
-
     @Override
     public final Integer call() throws FsException, IOException, InterruptedException {
-        return target.stores().isEmpty() ? runWithoutStore(spec, files) : runWithStores();
+        return target.stores().isEmpty() ? runWithoutStore(commandLine().getCommandSpec(), files) : runWithStores();
     }
 
     private int runWithStores() throws FsException, IOException, InterruptedException {
         checkOptions();
         if (isForAll() == !files.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), missingArgumentsMessage());
+            throw mistake(missingArgumentsMessage());
         }
         named.addAll(withListed(files));
         try (Host host = Host.system();

@@ -67,11 +67,8 @@ import org.scoutfs.mount.NewVolume;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code scoutfs archive restore}: restores a whole volume, or one path, from the stores. */
 @Command(
@@ -107,10 +104,6 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand extends CommandWithHelp implements Callable<Integer> {
     /** A restore writes each item once and reads hardly any, so larger caches would only fill up. */
     private static final String SMALL_CACHES = "item_cache=32M,meta_cache=32M";
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
-    private CommandSpec spec;
 
     @Mixin
     private StoresOrVolume stores = new StoresOrVolume();
@@ -242,16 +235,15 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     public Integer call() throws FsException, IOException, InterruptedException {
         if (!slots.isEmpty()) {
             // The slots are parsed only to report errors early.
-            List<QuorumSlot> _ = QuorumSlotText.parseAll(spec.commandLine(), slots);
+            List<QuorumSlot> _ = QuorumSlotText.parseAll(commandLine(), slots);
         }
         boolean one = path != null;
         if (fromTape != null && fromTape.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--from-tape takes a device, or nothing");
+            throw mistake("--from-tape takes a device, or nothing");
         }
         fixFromTapeArgument();
         if (one == devices.size() > 0 || one != (into != null) || !one && devices.size() != 2) {
-            throw new ParameterException(
-                    spec.commandLine(), "name two devices for a whole volume, or --path and --into for a part of it");
+            throw mistake("name two devices for a whole volume, or --path and --into for a part of it");
         }
         if (dryRun && (!one || fromTape != null)) {
             throw mistake(
@@ -261,12 +253,10 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             throw mistake("--move-later needs --path and --force");
         }
         if (json && !one) {
-            throw new ParameterException(spec.commandLine(), "--json needs --path");
+            throw mistake("--json needs --path");
         }
         if (fromTape == null ? !rebuild.isEmpty() : json) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    fromTape == null
+            throw mistake(fromTape == null
                             ? "--id and --last need --from-tape"
                             : "--json and --from-tape exclude each other");
         }
@@ -310,7 +300,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         try (Host host = Host.system()) {
             if (fromTape != null) {
                 rebuild.rebuild(
-                        spec.commandLine(),
+                        commandLine(),
                         stores.named(),
                         fromTape.equals(NewStoreOptions.ONLY_DEVICE) ? null : fromTape,
                         false,
@@ -351,7 +341,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
 
     /** Corrects the parsing of {@code --from-tape META DATA}, where picocli mistakes META for the tape device. */
     private void fixFromTapeArgument() {
-        List<String> words = spec.commandLine().getParseResult().originalArgs();
+        List<String> words = commandLine().getParseResult().originalArgs();
         if (fromTape != null
                 && path == null
                 && devices.size() == 1
@@ -367,8 +357,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         if (log != null) {
             log.clearProgress();
         }
-        spec.commandLine().getErr().println("restore: " + text);
-        spec.commandLine().getErr().flush();
+        commandLine().getErr().println("restore: " + text);
+        commandLine().getErr().flush();
     }
 
     private record PathPlan(RestorePlan plan, List<Entry> path) {}
@@ -399,7 +389,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         return line(
                         new EarlierFilesCommand(
                                 new StateFiles(planned.plan), way.getLast().name(), ino, host.clock()),
-                        spec.commandLine().getOut())
+                        commandLine().getOut())
                 .execute(words.toArray(String[]::new));
     }
 
@@ -418,7 +408,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             List<String> ruleRemarks) {}
 
     private int restoreVolume(Host host, StoreSet opened, Catalogs catalogs) throws FsException, InterruptedException {
-        AgentLog log = ArchiveTarget.log(spec);
+        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
         progressLog = log;
         StoreTakeover takeover = drill ? null : new StoreTakeover(host, opened.all());
         if (!drill) {
@@ -652,9 +642,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
     private CommandLine line(Callable<Integer> command, PrintWriter out) {
         return Parsers.of(command)
                 .setOut(out)
-                .setErr(spec.commandLine().getErr())
-                .setExecutionExceptionHandler(spec.commandLine().getExecutionExceptionHandler())
-                .setParameterExceptionHandler(spec.commandLine().getParameterExceptionHandler());
+                .setErr(commandLine().getErr())
+                .setExecutionExceptionHandler(commandLine().getExecutionExceptionHandler())
+                .setParameterExceptionHandler(commandLine().getParameterExceptionHandler());
     }
 
     private static String summary(Result result) {

@@ -23,10 +23,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /** {@code scoutfs archive run}: runs the archive agent. */
@@ -54,10 +51,6 @@ import picocli.CommandLine.Unmatched;
         })
 public final class RunCommand extends CommandWithHelp implements Callable<Integer> {
     private static final int THREADS_MAX = 64;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
-    private CommandSpec spec;
 
     @Mixin
     private VolumePath mount = new VolumePath();
@@ -143,7 +136,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     public Integer call() throws FsException, IOException, InterruptedException {
         AgentOptions options = options();
         if (!unmatched.isEmpty()) {
-            throw MisplacedOptions.refusal(spec.commandLine(), unmatched, mount.get(), buckets);
+            throw MisplacedOptions.refusal(commandLine(), unmatched, mount.get(), buckets);
         }
         buckets.forMount(ArchiveTarget.mountPoint(mount.get()));
         try (Host host = Host.system()) {
@@ -151,7 +144,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
                     place -> Storages.openStore(place, buckets, host),
                     options,
                     host,
-                    ArchiveTarget.log(spec),
+                    ArchiveTarget.log(commandLine().getCommandSpec()),
                     new Mounts(),
                     TapeWork.of(TapeAccess.ofHost()));
             Signals.on("TERM", agent::stop);
@@ -197,7 +190,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
 
     private void check(boolean holds, String text) {
         if (!holds) {
-            throw new ParameterException(spec.commandLine(), text);
+            throw mistake(text);
         }
     }
 }

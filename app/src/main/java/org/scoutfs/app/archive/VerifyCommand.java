@@ -24,10 +24,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code scoutfs archive verify}: checks the copies in the stores, and optionally repairs them. */
 @Command(
@@ -61,7 +58,7 @@ public final class VerifyCommand extends FilesCommand {
     private boolean all;
 
     @Option(
-            names = {"--repair", "--mend"},
+            names = "--repair",
             description = "Replace lost and damaged copies, with contents from the volume or from another store.")
     private boolean repair;
 
@@ -103,10 +100,6 @@ public final class VerifyCommand extends FilesCommand {
     @Option(names = "--json", description = "With --report, print one JSON object per line.")
     private boolean json;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
-    private CommandSpec command;
-
     @Override
     void checkOptions() {
         require(
@@ -135,7 +128,7 @@ public final class VerifyCommand extends FilesCommand {
 
     private void require(boolean holds, String message) {
         if (!holds) {
-            throw new ParameterException(command.commandLine(), message);
+            throw mistake(message);
         }
     }
 
@@ -162,7 +155,7 @@ public final class VerifyCommand extends FilesCommand {
         for (ArchiveStore store : stores) {
             reports.add(new VerifyReport(volume, store, json));
         }
-        Output out = Output.of(command.commandLine().getOut(), json);
+        Output out = Output.of(commandLine().getOut(), json);
         try {
             for (VerifyReport one : hasFiles() ? List.<VerifyReport>of() : reports) {
                 out.decoration(one == reports.getFirst() ? "" : "\n");

@@ -139,10 +139,6 @@ abstract class BulkCommand extends CommandWithHelp implements Callable<Integer>,
         return failures;
     }
 
-    final synchronized boolean hasFailed() {
-        return failures > 0;
-    }
-
     protected final synchronized boolean hasFailed(Errno kind) {
         return kinds.contains(kind);
     }

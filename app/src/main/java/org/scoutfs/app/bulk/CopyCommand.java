@@ -7,12 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
-import org.scoutfs.bulk.BulkOrder;
-import org.scoutfs.bulk.FileStat;
 import org.scoutfs.common.command.DashArgument;
 import org.scoutfs.common.progress.WaitLine;
 import org.scoutfs.error.FsException;
@@ -128,31 +123,6 @@ public final class CopyCommand extends BulkCommand {
             }
         } else {
             local.copy(NameText.encode(path), name(path));
-        }
-    }
-
-    /**
-     * Copies everything in a directory, or compares it with its copy, for a command that has a volume in hand.
-     *
-     * @param order WRITE or VERIFY
-     * @param into closed at the end
-     * @param report is given paths in one of both
-     * @param notice is given a line when a file lets one wait, by another thread
-     */
-    public static void run(BulkOrder order, Path from, BatchRunner into, Report report, Consumer<String> notice)
-            throws FsException, IOException {
-        try (Target target = new Target(into, "", EnumSet.of(order), report);
-                Calls calls = new Calls();
-                SlowReads reads = new SlowReads(notice)) {
-            OfflineFiles left = new OfflineFiles(OfflineFiles.Rule.WAIT, target::compare, target::kept, report);
-            Calls.Found nowhere = new Calls.Found(FileStat.NONE, -1);
-            CopyTask task = new CopyTask(calls, target, nowhere, left, reads, report);
-            try (LocalSource source = new LocalSource(task)) {
-                source.copyAll(from);
-            }
-            target.finish();
-        } catch (CompletionException e) {
-            throw Target.reason(e);
         }
     }
 

@@ -3,7 +3,6 @@ package org.scoutfs.app.bulk;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -61,13 +60,6 @@ final class LocalSource implements AutoCloseable {
         List<Seen> seen = new ArrayList<>();
         stat(new Place(Calls.HERE, null, path), as, 0, seen);
         compare(seen, true).forEach(this::take);
-        walk.run();
-    }
-
-    /** Copies everything in a directory. */
-    void copyAll(Path directory) throws FsException {
-        Place place = new Place(Calls.HERE, null, NameText.encode(NameText.of(directory)));
-        walk.enter(new Directory(place, task.calls().openDirectory(place.dir, place.name), true, null));
         walk.run();
     }
 
@@ -141,10 +133,9 @@ final class LocalSource implements AutoCloseable {
         private final int fd;
         private final boolean exists;
         private final Deque<Compared> left = new ArrayDeque<>();
-        private final @Nullable Item item;
+        private final Item item;
 
-        /** @param item null if only its entries are copied */
-        Directory(Place place, int fd, boolean exists, @Nullable Item item) {
+        Directory(Place place, int fd, boolean exists, Item item) {
             this.place = place;
             this.fd = fd;
             this.exists = exists;
@@ -154,9 +145,7 @@ final class LocalSource implements AutoCloseable {
         @Override
         public boolean step() {
             if (task.report().isStopped() || left.isEmpty() && !readNames()) {
-                if (item != null) {
-                    task.target().leave(task.report().isStopped() ? null : item);
-                }
+                task.target().leave(task.report().isStopped() ? null : item);
                 return false;
             }
             if (!left.isEmpty()) {

@@ -20,10 +20,8 @@ import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ProcessFiles;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code scoutfs demo}. */
 @Command(
@@ -45,10 +43,6 @@ import picocli.CommandLine.Spec;
         })
 public final class DemoCommand extends CommandWithHelp implements Callable<Integer> {
     private static final long STOP_SECONDS = 30;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
-    private CommandSpec spec;
 
     @Parameters(
             arity = "0..1",
@@ -86,7 +80,7 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
         if (System.getProperty("scoutfs.log.level") == null) {
             System.setProperty("scoutfs.log.level", "WARN");
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = commandLine().getOut();
         String noFuse = obstacle();
         if (tape && mounts != null) {
             throw new FsException(Errno.EINVAL, "--tape does not go with --mounts");
@@ -146,7 +140,7 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
     /** A shutdown hook: waits until the work has noticed, so that nothing uses the mount any more. */
     private void cleanUpOnInterrupt(Tour tour) {
         cancelled = true;
-        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter err = commandLine().getErr();
         String place = NameText.of(tour.files.directory());
         try {
             err.println();

@@ -21,11 +21,8 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code scoutfs restart}. */
 @Command(
@@ -59,17 +56,13 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
             description = "Wait no longer than this for each (default ${DEFAULT-VALUE}).")
     private long timeoutSeconds;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call
-    private CommandSpec command;
-
     @Override
     public Integer call() throws Exception {
         if (all == (directory != null)) {
-            throw new ParameterException(command.commandLine(), "name either a directory or --all");
+            throw mistake("name either a directory or --all");
         }
         if (timeoutSeconds < 1) {
-            throw new ParameterException(command.commandLine(), "--timeout wants 1 second or more");
+            throw mistake("--timeout wants 1 second or more");
         }
         List<RunningDaemon> daemons = directory == null ? ours() : List.of(of(directory));
         if (all) {

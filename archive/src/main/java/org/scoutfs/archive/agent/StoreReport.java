@@ -11,7 +11,6 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.report.ByteRate;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.RewriteLimit;
 import org.scoutfs.archive.store.StorePosition;
@@ -157,7 +156,6 @@ final class StoreReport {
                 once %s
                 position %s
                 to_try_again %d
-                %s %s
                 """,
                 clock.wallTime().seconds(),
                 volume.hostName(),
@@ -166,9 +164,7 @@ final class StoreReport {
                 archives,
                 options.once(),
                 Long.toUnsignedString(position.seq()),
-                position.unarchivedFiles(),
-                AgentStatuses.KEEPS_CATALOG,
-                work != null);
+                position.unarchivedFiles());
     }
 
     /** Returns the status lines about objects that are being restored from cold storage; empty if there are none. */

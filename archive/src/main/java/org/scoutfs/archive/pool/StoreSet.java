@@ -80,11 +80,6 @@ public final class StoreSet implements AutoCloseable {
             return "continuing without the store " + Storages.withoutOptions(place) + ": " + Reason.of(why);
         }
 
-        /** Opens the store, for a caller that polls whether it is back. */
-        public ArchiveStore open(StoreOpener.Places places) throws IOException {
-            return open(places, ArchiveSettings.NONE);
-        }
-
         /** Opens the store, and checks that it has the key which the settings name. */
         public ArchiveStore open(StoreOpener.Places places, ArchiveSettings settings) throws IOException {
             return StoreOpener.open(places, place, id, settings);
@@ -310,13 +305,6 @@ public final class StoreSet implements AutoCloseable {
         Set<Long> unusable = settings.unusable();
         unusable.removeIf(id -> store(id) != null);
         return unusable;
-    }
-
-    /**
-     * Returns what an open store has inherited from the retired store with this id; null if no open store is its heir.
-     */
-    public @Nullable Inheritance inheritance(long retired) {
-        return inherited.get(retired);
     }
 
     /** Returns all that the open stores have inherited from retired stores. */

@@ -116,13 +116,6 @@ public final class Releaser {
      * @param keptSeconds how much longer the file stays online if it is not used
      */
     public record Result(Outcome outcome, long blocks, long keptSeconds) {
-        boolean isPostponed() {
-            return switch (outcome) {
-                case KEPT, EXECUTED, STORE_DOWN, TOO_FEW_COPIES, NOT_READ_BACK -> true;
-                default -> false;
-            };
-        }
-
         static Result of(Outcome outcome) {
             return new Result(outcome, 0, 0);
         }

@@ -15,9 +15,6 @@ import org.scoutfs.libc.NameText;
  * a name and a value. Thread-safe.
  */
 public final class AgentStatuses {
-    /** The name of the status line that says whether the agent adds states to the catalog when it archives. */
-    public static final String KEEPS_CATALOG = "keeps_catalog";
-
     /** The name of the status line by which an agent confirms that it copies no more files into the store. */
     public static final String RETIRING = "retiring";
 

@@ -105,10 +105,6 @@ public final class PackWriter implements AutoCloseable {
         return written >= FULL_BYTES || objects.size() >= FULL_OBJECTS;
     }
 
-    public int objects() {
-        return objects.size();
-    }
-
     /** Appends the index, makes the pack durable, and writes the separate copy of the index. */
     public void finish() throws IOException {
         byte[] index = PackIndex.encode(objects);

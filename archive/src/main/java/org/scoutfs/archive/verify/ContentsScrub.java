@@ -69,11 +69,6 @@ public final class ContentsScrub implements AutoCloseable {
         return new ContentsScrub(volume, store, pace);
     }
 
-    /** Returns the position at which a comparison of all files begins. */
-    public static SeqEntry start() {
-        return ChangeIndex.START;
-    }
-
     /**
      * Compares the next files, in the order of their last changes.
      *

@@ -102,21 +102,6 @@ public final class FileCalls {
         }
     }
 
-    /**
-     * Where the first contents at or after an offset begin, offline ones too; -1 if there are none up to the end of the
-     * file.
-     */
-    public static long nextData(IoctlFile file, long offset) throws FsException {
-        try {
-            return SystemCalls.checked(LSEEK.call(file.fd(), offset, SEEK_DATA));
-        } catch (FsException e) {
-            if (e.errno() == Errno.ENXIO) {
-                return -1;
-            }
-            throw e;
-        }
-    }
-
     /** Removes an extended attribute, if the file has it. */
     public static void removeXattr(IoctlFile file, String name) throws FsException {
         try (Arena arena = Arena.ofConfined()) {

@@ -1,6 +1,5 @@
 package org.scoutfs.common.mounts;
 
-import java.nio.file.Path;
 import java.util.List;
 import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.common.output.Columns;
@@ -9,8 +8,6 @@ import org.scoutfs.common.output.Row;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
-import org.scoutfs.libc.NameText;
-import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.vfs.VolumeDetails;
 import org.scoutfs.vfs.VolumeDetails.AllocEntry;
 import org.scoutfs.vfs.VolumeDetails.StatfsMore;
@@ -25,13 +22,6 @@ import org.scoutfs.vfs.VolumeDetails.StatfsMore;
  */
 public record VolumeUsage(long totalMeta, long freeMeta, long totalData, long freeData) {
     private static final List<String> HEADINGS = List.of("Type", "Size", "Total", "Used", "Free", "Use%");
-
-    /** Of the volume mounted at a path, by ioctl. */
-    public static VolumeUsage of(Path path) throws FsException {
-        try (IoctlFile file = IoctlFile.open(NameText.of(path), OpenFlags.O_RDONLY)) {
-            return of(file);
-        }
-    }
 
     /** Of the volume of an open file, by ioctl. */
     public static VolumeUsage of(IoctlFile file) throws FsException {

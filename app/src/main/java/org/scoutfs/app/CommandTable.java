@@ -23,11 +23,6 @@ import org.scoutfs.app.mounted.DataWaitCommands;
 import org.scoutfs.app.mounted.InodeCommands;
 import org.scoutfs.app.mounted.QuotaCommands;
 import org.scoutfs.app.mounted.VolumeCommands;
-import org.scoutfs.app.unmounted.CheckCommands;
-import org.scoutfs.app.unmounted.ImageCommand;
-import org.scoutfs.app.unmounted.MkfsCommand;
-import org.scoutfs.app.unmounted.SecureCommand;
-import org.scoutfs.app.unmounted.SuperBlockCommands;
 import org.scoutfs.app.print.PrintCommand;
 import org.scoutfs.app.quota.QuotaCommand;
 import org.scoutfs.app.scrub.ScrubCommand;
@@ -37,6 +32,11 @@ import org.scoutfs.app.status.StatusCommand;
 import org.scoutfs.app.support.SupportCommand;
 import org.scoutfs.app.tape.TapeCommand;
 import org.scoutfs.app.top.TopCommand;
+import org.scoutfs.app.unmounted.CheckCommands;
+import org.scoutfs.app.unmounted.ImageCommand;
+import org.scoutfs.app.unmounted.MkfsCommand;
+import org.scoutfs.app.unmounted.SecureCommand;
+import org.scoutfs.app.unmounted.SuperBlockCommands;
 
 /**
  * Every command, in the groups in which the usage shows them. A new command is a line here.

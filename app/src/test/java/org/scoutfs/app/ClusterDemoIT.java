@@ -31,7 +31,9 @@ class ClusterDemoIT {
                 .containsPattern("kill -9 +mnt[12]?, the leader")
                 .containsPattern("verify +all [1-9][0-9]* files that were synced")
                 .contains("Unmounted and removed.");
-        assertThat(result.out().lines().filter(line -> line.matches("service +mnt[12]? was without for \\d+\\.\\d\\d s")))
+        assertThat(result.out()
+                        .lines()
+                        .filter(line -> line.matches("service +mnt[12]? was without for \\d+\\.\\d\\d s")))
                 .hasSize(2);
         assertThat(dir.resolve("volume")).doesNotExist();
         assertThat(LocalMounts.all()).noneMatch(mount -> mount.directory().startsWith(dir));

@@ -8,10 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.ClassPath;
 
-/**
- * The java program and options that run the {@code scoutfs} command of this build, with the build's class
- * archive.
- */
+/** The java program and options that run the {@code scoutfs} command of this build, with the build's class archive. */
 public final class CommandJvm {
     private static final String ARCHIVE = "scoutfs.archive";
     private static final @Nullable String archive = System.getProperty(ARCHIVE);
@@ -33,8 +30,8 @@ public final class CommandJvm {
             command.add("-XX:+UseTransparentHugePages");
         }
         if (archive != null) {
-            command.addAll(
-                    List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off,aot*=off", "-D" + ARCHIVE + "=" + archive));
+            command.addAll(List.of(
+                    "-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off,aot*=off", "-D" + ARCHIVE + "=" + archive));
         }
         command.addAll(List.of("-cp", ClassPath.ofCommand(), "org.scoutfs.app.Main"));
         command.addAll(List.of(words));

@@ -101,8 +101,8 @@ class DemoIT {
             assertThat(result.out())
                     .containsSubsequence(ARCHIVED_RELEASED_RECALLED)
                     .contains("No agent runs");
-            Scoutfs.Result release = Scoutfs.run(
-                    dir, "archive", "release", "-p", "volume/mnt", "--store", "disk", "volume/mnt/report");
+            Scoutfs.Result release =
+                    Scoutfs.run(dir, "archive", "release", "-p", "volume/mnt", "--store", "disk", "volume/mnt/report");
             assertThat(release.exitCode()).as(release.err()).isZero();
 
             Scoutfs.Result again = Scoutfs.run(dir, "demo", "volume");

@@ -88,7 +88,7 @@ public enum BulkOrder {
         return switch (this) {
             case SET_TREE_ATTRIBUTES -> true;
             case WRITE, REMOVE -> true;
-            case  REPLACE_RECORDS, RECORD_COPIES, CHANGE_ATTRIBUTES -> true;
+            case REPLACE_RECORDS, RECORD_COPIES, CHANGE_ATTRIBUTES -> true;
             case RELEASE_FILES, STAGE_FILES -> true;
             case REQUEST_STAGE, REQUEST_RELEASE, CANCEL, PIN, UNPIN -> true;
             default -> false;

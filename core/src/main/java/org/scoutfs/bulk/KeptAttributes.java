@@ -39,8 +39,7 @@ final class KeptAttributes {
     }
 
     /** Owner, group and permissions that a copy gets. */
-    record Ownership(int uid, int gid, int mode) {
-    }
+    record Ownership(int uid, int gid, int mode) {}
 
     /** @param nowUid owner of the copy so far */
     Ownership ownership(FileStat wanted, int nowUid, int nowGid) {

@@ -65,8 +65,7 @@ public final class WalkReply {
     }
 
     /** What was answered, as a caller reads it. */
-    public record Answer(List<BulkEntry> entries, long files, long directories, long blocks, MemorySegment next) {
-    }
+    public record Answer(List<BulkEntry> entries, long files, long directories, long blocks, MemorySegment next) {}
 
     /** Entries keep their data where it is. */
     public static Answer read(MemorySegment from) throws FsException {

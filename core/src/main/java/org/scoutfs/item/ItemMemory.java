@@ -9,8 +9,8 @@ final class ItemMemory {
     /** Heap bytes of all pages, roughly. */
     final AtomicLong usedBytes = new AtomicLong();
     /**
-     * Bytes that the open transaction inserts: structs and padded values of dirty items, and their earlier values
-     * that were inserted.
+     * Bytes that the open transaction inserts: structs and padded values of dirty items, and their earlier values that
+     * were inserted.
      */
     final AtomicLong dirtyBytes = new AtomicLong();
     /** Pages that have had dirty items since the last commit. */

@@ -150,8 +150,8 @@ public final class Ledger {
         if (version < 1 || version > VERSION) {
             throw new FsException(
                     Errno.EOPNOTSUPP,
-                    "the running daemon hands over in format " + version + ", and this program needs format "
-                            + VERSION + ": unmount and mount again");
+                    "the running daemon hands over in format " + version + ", and this program needs format " + VERSION
+                            + ": unmount and mount again");
         }
         return ledger;
     }

@@ -55,7 +55,10 @@ public interface ProcessFiles {
         // Only a newline ends a line: the name of a program may contain a carriage return.
         String lines = "\n" + text + "\n";
         int at = lines.indexOf("\n" + name + ":");
-        return at < 0 ? "" : lines.substring(at + name.length() + 2, lines.indexOf('\n', at + 1)).strip();
+        return at < 0
+                ? ""
+                : lines.substring(at + name.length() + 2, lines.indexOf('\n', at + 1))
+                        .strip();
     }
 
     /**

@@ -22,8 +22,8 @@ import org.scoutfs.host.Networks;
  *
  * <p>Names and ranges are the reference's; besides them this implementation knows {@code meta_cache},
  * {@code item_cache} and {@code data_cache} (bytes of memory) {@code cache} (what the kernel may cache: none,
- * attributes or leased) {@code transport} (how FUSE requests come: auto, device or io_uring), {@code networks}
- * (whose hosts may take part), {@code file_locks} (cluster or local), {@code exclusive} (no other mount of the volume)
+ * attributes or leased) {@code transport} (how FUSE requests come: auto, device or io_uring), {@code networks} (whose
+ * hosts may take part), {@code file_locks} (cluster or local), {@code exclusive} (no other mount of the volume)
  * {@code only_root} (no other user of the mount), {@code norestart} and {@code restart_with_silent_data_loss} (what
  * follows the death of a FUSE daemon).
  */
@@ -117,8 +117,7 @@ public final class MountOptions {
                 String choice = value.toLowerCase(Locale.ROOT);
                 if (!Set.of("none", "attributes", "leased").contains(choice)) {
                     throw new FsException(
-                            Errno.EINVAL,
-                            "mount option cache=" + value + " is not one of none, attributes, leased");
+                            Errno.EINVAL, "mount option cache=" + value + " is not one of none, attributes, leased");
                 }
                 kernelCache = choice;
             }

@@ -104,8 +104,7 @@ public final class EarlierLeaders {
             Map<Integer, QuorumBlock> all = readAll();
             checkNobodyIsLater(all, ownTerm);
             List<Leader> suspects = suspects(all, config, ownTerm, ownRid);
-            if (outages.isRecent()
-                    && suspects.stream().anyMatch(leader -> hasItsSlot(all.get(leader.slot), leader))) {
+            if (outages.isRecent() && suspects.stream().anyMatch(leader -> hasItsSlot(all.get(leader.slot), leader))) {
                 if (graces == 0) {
                     LOG.log(
                             Level.INFO,

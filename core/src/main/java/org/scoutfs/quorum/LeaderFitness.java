@@ -52,9 +52,7 @@ final class LeaderFitness {
         handsOver &= leads;
         if (leads && !handsOver && server.hasPlainMajority()) {
             // They could elect each other and fence this host at any time, and they do not report their devices.
-            LOG.log(
-                    Level.INFO,
-                    "this host hands the lead over, since most members run the kernel module");
+            LOG.log(Level.INFO, "this host hands the lead over, since most members run the kernel module");
             handsOver = true;
             return Verdict.STEP_DOWN;
         }

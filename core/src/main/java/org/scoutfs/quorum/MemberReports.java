@@ -11,8 +11,8 @@ import org.scoutfs.host.HostClock;
 
 /**
  * What the other members have reported of themselves, and this member's reports to them
- * (spec/cluster/quorum.md#reports-of-members). Members of the kernel module send none; they
- * stand for election by their own rules. Used by the agent's thread.
+ * (spec/cluster/quorum.md#reports-of-members). Members of the kernel module send none; they stand for election by their
+ * own rules. Used by the agent's thread.
  */
 final class MemberReports implements Election.Support {
     /** An older report says nothing of now. */

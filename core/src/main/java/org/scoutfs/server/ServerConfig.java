@@ -36,5 +36,4 @@ public record ServerConfig(
         InetAddr address,
         long rid,
         ServerOptions options,
-        FenceRules fenceRules) {
-}
+        FenceRules fenceRules) {}

@@ -353,8 +353,8 @@ public interface Vfs {
     }
 
     /**
-     * A regular file or directory that was open under a predecessor of this mount, for the owner of caches. Takes
-     * no lock; if a crash has undone its making, operations fail with ENOENT.
+     * A regular file or directory that was open under a predecessor of this mount, for the owner of caches. Takes no
+     * lock; if a crash has undone its making, operations fail with ENOENT.
      */
     default OpenFile inheritOpenFile(long ino, int flags, boolean directory) {
         throw new UnsupportedOperationException("this file system has no predecessor");

@@ -64,23 +64,28 @@ public final class TestVolume implements AutoCloseable {
         this.superBlock = superFile.read();
         this.identity = new VolumeIdentity(superBlock.fsid(), superBlock.formatVersion());
         this.blocks = new BlockCache(metaDevice, FSID, superBlock.totalMetaBlocks(), LIMITS, counters, triggers);
-        this.server = new Server(new ServerConfig(
-                host,
-                counters,
-                triggers,
-                blocks,
-                superFile,
-                identity,
-                new EarlierLeaders(
-                        new QuorumBlockFile(metaDevice, FSID), superBlock.quorumConfig(), FSID, SERVER_RID, counters,
-                        new Outages(host.clock())),
-                new FenceRequests(host.clock(), FenceRequests.View.NONE, new Counters().troubles()),
-                meta::sizeBytes,
-                data::sizeBytes,
-                InetAddr.parse("127.0.0.1", 0),
-                SERVER_RID,
-                ServerOptions.DEFAULTS,
-                FenceRules.DEFAULTS),
+        this.server = new Server(
+                new ServerConfig(
+                        host,
+                        counters,
+                        triggers,
+                        blocks,
+                        superFile,
+                        identity,
+                        new EarlierLeaders(
+                                new QuorumBlockFile(metaDevice, FSID),
+                                superBlock.quorumConfig(),
+                                FSID,
+                                SERVER_RID,
+                                counters,
+                                new Outages(host.clock())),
+                        new FenceRequests(host.clock(), FenceRequests.View.NONE, new Counters().troubles()),
+                        meta::sizeBytes,
+                        data::sizeBytes,
+                        InetAddr.parse("127.0.0.1", 0),
+                        SERVER_RID,
+                        ServerOptions.DEFAULTS,
+                        FenceRules.DEFAULTS),
                 null);
         server.start(1);
         if (server.awaitStarted() != ServerControl.State.UP) {

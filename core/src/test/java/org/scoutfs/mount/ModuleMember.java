@@ -72,8 +72,10 @@ final class ModuleMember {
                 slot,
                 rid,
                 options.get(MountOption.QUORUM_HEARTBEAT_TIMEOUT_MS),
-                new ModuleServer(config, new EarlierLeaders(blocks, volume.quorumConfig(), fsid, rid, counters,
-                        new Outages(host.clock()))));
+                new ModuleServer(
+                        config,
+                        new EarlierLeaders(
+                                blocks, volume.quorumConfig(), fsid, rid, counters, new Outages(host.clock()))));
     }
 
     void close() {

@@ -56,8 +56,7 @@ class LoopbackTest {
     private void run(Body body) throws Exception {
         try (Host host = Host.system();
                 ServerNetwork server =
-                        ServerNetwork.bind(host, VOLUME, InetAddr.parse("127.0.0.1", 0), 24_000, counters,
-                                _ -> true)) {
+                        ServerNetwork.bind(host, VOLUME, InetAddr.parse("127.0.0.1", 0), 24_000, counters, _ -> true)) {
             server.start(
                     1,
                     Map.of(

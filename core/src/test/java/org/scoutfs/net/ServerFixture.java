@@ -77,8 +77,8 @@ final class ServerFixture implements AutoCloseable {
         host = simulation.host(ADDRESS.addr());
         clients = simulation.host(ADDRESS.addr() + 1);
         network = simulation.call(
-                TimeUnit.SECONDS.toNanos(1), () -> ServerNetwork.bind(host, VOLUME, ADDRESS, KEEPALIVE_MS, counters,
-                        _ -> true));
+                TimeUnit.SECONDS.toNanos(1),
+                () -> ServerNetwork.bind(host, VOLUME, ADDRESS, KEEPALIVE_MS, counters, _ -> true));
     }
 
     ServerFixture start() throws Exception {

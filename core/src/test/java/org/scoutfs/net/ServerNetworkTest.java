@@ -375,13 +375,21 @@ class ServerNetworkTest {
     void bindingATakenAddressSaysSo() throws Exception {
         try (ServerFixture server = allocating()) {
             server.run(() -> assertThatThrownBy(() -> ServerNetwork.bind(
-                            server.host, ServerFixture.VOLUME, server.network.address(), 24_000, server.counters,
+                            server.host,
+                            ServerFixture.VOLUME,
+                            server.network.address(),
+                            24_000,
+                            server.counters,
                             _ -> true))
                     .isInstanceOfSatisfying(
                             FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EADDRINUSE))
                     .hasMessageStartingWith("server failed to bind to 10.0.0.1:4000, err -98"));
             server.run(() -> assertThatThrownBy(() -> ServerNetwork.bind(
-                            server.clients, ServerFixture.VOLUME, server.network.address(), 24_000, server.counters,
+                            server.clients,
+                            ServerFixture.VOLUME,
+                            server.network.address(),
+                            24_000,
+                            server.counters,
                             _ -> true))
                     .isInstanceOfSatisfying(
                             FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EADDRNOTAVAIL))

@@ -88,7 +88,15 @@ final class ChaosCluster implements AutoCloseable {
             meta = new MetaDevice(disk, host, 2);
             blocks = new QuorumBlockFile(meta, FSID);
             agent = QuorumAgent.start(
-                    host, blocks, config, FSID, slot, rid, () -> HEARTBEAT_TIMEOUT_MS, server, counters,
+                    host,
+                    blocks,
+                    config,
+                    FSID,
+                    slot,
+                    rid,
+                    () -> HEARTBEAT_TIMEOUT_MS,
+                    server,
+                    counters,
                     _ -> true,
                     false,
                     DeviceHealth.UNWATCHED,

@@ -186,8 +186,7 @@ class LeaderFinderTest {
                 throw new AssertionError("nothing to wait for");
             }
         };
-        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters,
-                new Outages(host.clock()));
+        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters, new Outages(host.clock()));
         assertThatThrownBy(() -> earlier.fence(4, hook))
                 .isInstanceOfSatisfying(
                         FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ESTALE))
@@ -205,8 +204,7 @@ class LeaderFinderTest {
                 throw new FsException(Errno.EIO, "the agent reported an error");
             }
         };
-        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters,
-                new Outages(host.clock()));
+        EarlierLeaders earlier = new EarlierLeaders(blocks, config, FSID, OWN_RID, counters, new Outages(host.clock()));
         assertThatThrownBy(() -> earlier.fence(5, hook)).hasMessage("the agent reported an error");
         assertThat(counters.get("quorum_fence_error").get()).isEqualTo(1);
     }

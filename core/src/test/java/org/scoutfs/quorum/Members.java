@@ -55,7 +55,15 @@ final class Members implements AutoCloseable {
             this.meta = new MetaDevice(disk, host, 1);
             this.blocks = new QuorumBlockFile(meta, FSID);
             this.agent = QuorumAgent.start(
-                    host, blocks, all.config, FSID, slot, rid, () -> heartbeatTimeoutMs, server, counters,
+                    host,
+                    blocks,
+                    all.config,
+                    FSID,
+                    slot,
+                    rid,
+                    () -> heartbeatTimeoutMs,
+                    server,
+                    counters,
                     _ -> true,
                     false,
                     DeviceHealth.UNWATCHED,

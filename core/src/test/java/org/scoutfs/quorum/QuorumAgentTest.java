@@ -397,8 +397,8 @@ class QuorumAgentTest {
             members.simulation.run(() -> {
                 try (QuorumSocket socket = QuorumSocket.bind(
                         own.host.network(), members.config, 0, Members.FSID, clock, own.counters, anybody -> true)) {
-                    MemberReports reports = new MemberReports(socket, members.config, 0, clock, DeviceHealth.UNWATCHED,
-                            new Outages(clock));
+                    MemberReports reports = new MemberReports(
+                            socket, members.config, 0, clock, DeviceHealth.UNWATCHED, new Outages(clock));
                     MemberReport well = new MemberReport(1, false, false, true, true);
                     reports.received(2, well);
                     clock.sleep(3_000_000_000L);

@@ -26,19 +26,21 @@ class FenceRequestsTest {
     private final CountDownLatch answered = new CountDownLatch(1);
 
     private FenceRequests open(TestHost host) {
-        FenceRequests fences = new FenceRequests(host.clock(), new FenceRequests.View() {
-            @Override
-            public void added(FenceRequest request) {
-                seen.add("+" + request.rid() + " " + request.addr().dotted() + " "
-                        + request.reason().text());
-            }
+        FenceRequests fences = new FenceRequests(
+                host.clock(),
+                new FenceRequests.View() {
+                    @Override
+                    public void added(FenceRequest request) {
+                        seen.add("+" + request.rid() + " " + request.addr().dotted() + " "
+                                + request.reason().text());
+                    }
 
-            @Override
-            public void removed(FenceRequest request) {
-                seen.add("-" + request.rid());
-            }
-        },
-        new Counters().troubles());
+                    @Override
+                    public void removed(FenceRequest request) {
+                        seen.add("-" + request.rid());
+                    }
+                },
+                new Counters().troubles());
         fences.open(answered::countDown);
         return fences;
     }

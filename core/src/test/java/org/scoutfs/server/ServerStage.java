@@ -79,35 +79,43 @@ final class ServerStage implements AutoCloseable {
             SuperBlock found = simulation.call(Long.MAX_VALUE / 2, superBlock::read);
             cache = new BlockCache(
                     device, VOLUME.fsid(), found.totalMetaBlocks(), ServerRig.LIMITS, counters, triggers);
-            fences = new FenceRequests(host.clock(), new FenceRequests.View() {
-                @Override
-                public void added(FenceRequest request) {
-                    fenceLog.add(request.reason().text() + " " + Long.toHexString(request.rid()) + " "
-                            + request.addr().dotted());
-                }
+            fences = new FenceRequests(
+                    host.clock(),
+                    new FenceRequests.View() {
+                        @Override
+                        public void added(FenceRequest request) {
+                            fenceLog.add(request.reason().text() + " " + Long.toHexString(request.rid()) + " "
+                                    + request.addr().dotted());
+                        }
 
-                @Override
-                public void removed(FenceRequest request) {
-                    fenceLog.add("gone " + Long.toHexString(request.rid()));
-                }
-            },
-            new Counters().troubles());
-            server = new Server(new ServerConfig(
-                    host,
-                    counters,
-                    triggers,
-                    cache,
-                    superBlock,
-                    VOLUME,
-                    new EarlierLeaders(quorumBlocks, found.quorumConfig(), VOLUME.fsid(), rid, counters,
-                            new Outages(host.clock())),
-                    fences,
-                    () -> ServerRig.META_BYTES,
-                    () -> ServerRig.DATA_BYTES,
-                    address,
-                    rid,
-                    new ServerOptions(() -> 24_000, () -> mergeWaitMs),
-                    FenceRules.DEFAULTS),
+                        @Override
+                        public void removed(FenceRequest request) {
+                            fenceLog.add("gone " + Long.toHexString(request.rid()));
+                        }
+                    },
+                    new Counters().troubles());
+            server = new Server(
+                    new ServerConfig(
+                            host,
+                            counters,
+                            triggers,
+                            cache,
+                            superBlock,
+                            VOLUME,
+                            new EarlierLeaders(
+                                    quorumBlocks,
+                                    found.quorumConfig(),
+                                    VOLUME.fsid(),
+                                    rid,
+                                    counters,
+                                    new Outages(host.clock())),
+                            fences,
+                            () -> ServerRig.META_BYTES,
+                            () -> ServerRig.DATA_BYTES,
+                            address,
+                            rid,
+                            new ServerOptions(() -> 24_000, () -> mergeWaitMs),
+                            FenceRules.DEFAULTS),
                     null);
             leaders.add(this);
         }

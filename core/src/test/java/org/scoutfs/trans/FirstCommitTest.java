@@ -30,8 +30,8 @@ class FirstCommitTest {
                     return started;
                 }
             };
-            Transactions transactions = new Transactions(server, volume.cache, () -> 1L << 20, host, volume.counters,
-                    new Triggers());
+            Transactions transactions =
+                    new Transactions(server, volume.cache, () -> 1L << 20, host, volume.counters, new Triggers());
 
             transactions.requestCommit();
             // A successor has to learn this seq before it is committed.

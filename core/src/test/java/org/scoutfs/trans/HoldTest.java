@@ -27,7 +27,11 @@ class HoldTest {
 
     private static WeakReference<Transactions> use(TestVolume volume) throws FsException {
         Transactions transactions = new Transactions(
-                new TestServer(volume, 200), volume.cache, () -> 1L << 20, volume.host, volume.counters,
+                new TestServer(volume, 200),
+                volume.cache,
+                () -> 1L << 20,
+                volume.host,
+                volume.counters,
                 new Triggers());
         transactions.start();
         try (Hold outer = transactions.hold(true);

@@ -217,8 +217,8 @@ public final class FuseMount implements AutoCloseable {
     }
 
     /**
-     * Takes up the mount of a predecessor, which runs no more. Requests are held until {@link Succession#resume}.
-     * The connection stays if this fails.
+     * Takes up the mount of a predecessor, which runs no more. Requests are held until {@link Succession#resume}. The
+     * connection stays if this fails.
      *
      * @param vfs has not joined the cluster yet
      * @param options as those of the first daemon

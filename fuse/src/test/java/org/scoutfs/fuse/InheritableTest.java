@@ -19,16 +19,13 @@ class InheritableTest {
         Ledger ledger = Ledger.create(LedgerFile.create());
         ledger.set(Ledger.Word.FUSE_FLAGS, flags);
         FuseMount.checkInheritable(
-                new MountTable.Entry(2, 1, "0:47", "/", "/mnt", "rw", "fuse.scoutfs", "data", superOptions),
-                ledger);
+                new MountTable.Entry(2, 1, "0:47", "/", "/mnt", "rw", "fuse.scoutfs", "data", superOptions), ledger);
     }
 
     @Test
     void servesMountsForAllAndForRootWithEitherKindOfLocks() {
-        assertThatCode(() -> check(ALL, CHECKED + ",allow_other"))
-                .doesNotThrowAnyException();
-        assertThatCode(() -> check(InitFlag.ATOMIC_O_TRUNC, CHECKED))
-                .doesNotThrowAnyException();
+        assertThatCode(() -> check(ALL, CHECKED + ",allow_other")).doesNotThrowAnyException();
+        assertThatCode(() -> check(InitFlag.ATOMIC_O_TRUNC, CHECKED)).doesNotThrowAnyException();
     }
 
     @Test
@@ -40,7 +37,6 @@ class InheritableTest {
 
     @Test
     void refusesAKernelThatChecksNoPermissions() {
-        assertThatThrownBy(() -> check(ALL, "rw,user_id=0,group_id=0"))
-                .hasMessageContaining("checks no permissions");
+        assertThatThrownBy(() -> check(ALL, "rw,user_id=0,group_id=0")).hasMessageContaining("checks no permissions");
     }
 }

@@ -12,10 +12,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * A program reads what another one has just written to a new file: it is right whatever happens
- * to the file.
- */
+/** A program reads what another one has just written to a new file: it is right whatever happens to the file. */
 @Timeout(value = 30, unit = SECONDS)
 @ParameterizedClass
 @EnumSource(

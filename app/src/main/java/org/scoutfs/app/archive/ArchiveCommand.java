@@ -49,6 +49,6 @@ public final class ArchiveCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
         throw mistake("name what to do: store, settings, run, status, verify, release, stage, state, sums, pin, unpin,"
-                        + " rules, explain, log, ls, deleted, undelete, requests, restore, adopt, prune");
+                + " rules, explain, log, ls, deleted, undelete, requests, restore, adopt, prune");
     }
 }

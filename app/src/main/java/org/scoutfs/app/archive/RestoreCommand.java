@@ -256,7 +256,8 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             throw mistake("--json needs --path");
         }
         if (fromTape == null ? !rebuild.isEmpty() : json) {
-            throw mistake(fromTape == null
+            throw mistake(
+                    fromTape == null
                             ? "--id and --last need --from-tape"
                             : "--json and --from-tape exclude each other");
         }

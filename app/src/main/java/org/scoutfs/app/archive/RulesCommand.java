@@ -115,10 +115,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
         }
     }
 
-    /**
-     * Throws unless the caller is root. To other users, the rules attribute would seem to
-     * be missing.
-     */
+    /** Throws unless the caller is root. To other users, the rules attribute would seem to be missing. */
     private static void requireRules(Volume volume) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         try {
@@ -206,7 +203,8 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
 
     private int preview(Volume volume, Rules rules, ArchiveSettings settings) throws FsException, IOException {
         out().flush();
-        RuleBook book = RuleBook.of(volume, settings, ArchiveTarget.log(commandLine().getCommandSpec()));
+        RuleBook book =
+                RuleBook.of(volume, settings, ArchiveTarget.log(commandLine().getCommandSpec()));
         Set<Long> ids = settings.ids(KnownStore.State.ACTIVE::equals);
         RulesPreview preview = new RulesPreview(volume, book.indexes(), book.rules(), rules, ids);
         return new RulesDryRun(preview, rules, out(), err()).run(progress);

@@ -130,7 +130,8 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                 }
                 long now = host.clock().wallTime().seconds();
                 KnownStore former = stores.settings().findStore(name);
-                boolean used = Ownership.isOwner(stores.volume(), store) && store.position().seq() != 0;
+                boolean used = Ownership.isOwner(stores.volume(), store)
+                        && store.position().seq() != 0;
                 ArchiveSettings changed = stores.change(present -> {
                     // A volume that has archived without knowing its stores may have released files onto one copy.
                     boolean unexamined = used

@@ -103,8 +103,7 @@ final class ArchiveSteps {
         try (DirectoryStorage storage = new DirectoryStorage(directory, id)) {
             new NewStore(id, volume.fsid(), /* packs= */ true).create(storage);
         }
-        KnownStore store =
-                new KnownStore(id, STORE_NAME, NameText.of(directory), KnownStore.State.ACTIVE, 0, 0);
+        KnownStore store = new KnownStore(id, STORE_NAME, NameText.of(directory), KnownStore.State.ACTIVE, 0, 0);
         ArchiveSettings.change(volume, host.clock(), settings -> settings.with(store));
         set(Setting.MIN_COPIES, 1L);
         for (Map.Entry<Setting, Long> setting : EAGER.entrySet()) {
@@ -172,7 +171,8 @@ final class ArchiveSteps {
         tour.say("release  %s; name and size stay", blocks(ino));
         long start = tour.now();
         compareReport(tour);
-        tour.say("recall   a read waited %.2f s for the agent and got every byte: %s", tour.seconds(start), blocks(ino));
+        tour.say(
+                "recall   a read waited %.2f s for the agent and got every byte: %s", tour.seconds(start), blocks(ino));
     }
 
     private void write(String name, int bytes) throws IOException, FsException, InterruptedException {

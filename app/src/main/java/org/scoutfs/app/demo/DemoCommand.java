@@ -47,9 +47,8 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
     @Parameters(
             arity = "0..1",
             paramLabel = "DIR",
-            description =
-                    "Make the volume's files, the archive store and the mount point in this empty directory. The"
-                            + " default is a new temporary directory.")
+            description = "Make the volume's files, the archive store and the mount point in this empty directory. The"
+                    + " default is a new temporary directory.")
     private @Nullable Path directory;
 
     @Option(
@@ -114,9 +113,8 @@ public final class DemoCommand extends CommandWithHelp implements Callable<Integ
     }
 
     private DemoFiles files() throws IOException {
-        Path place = directory == null
-                ? Files.createTempDirectory("scoutfs-demo-")
-                : Files.createDirectories(directory);
+        Path place =
+                directory == null ? Files.createTempDirectory("scoutfs-demo-") : Files.createDirectories(directory);
         return new DemoFiles(place.toRealPath());
     }
 

@@ -69,7 +69,9 @@ final class FailoverSteps {
         long since = tour.now();
         for (ServiceProbe probe : probes) {
             String name = probe.mount.name();
-            tour.await("service on " + name, () -> probe.servedSince(since) || !probe.failure().isEmpty());
+            tour.await(
+                    "service on " + name,
+                    () -> probe.servedSince(since) || !probe.failure().isEmpty());
             if (!probe.failure().isEmpty()) {
                 throw tour.failure(name + " has failed: " + probe.failure());
             }

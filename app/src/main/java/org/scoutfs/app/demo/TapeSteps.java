@@ -41,7 +41,8 @@ final class TapeSteps {
         run("tape", "where", report);
 
         String last;
-        try (ArchiveStore store = ArchiveStore.open(files.warm(), tour.host.random().nextLong())) {
+        try (ArchiveStore store =
+                ArchiveStore.open(files.warm(), tour.host.random().nextLong())) {
             last = CatalogOnTape.lastBarcode(store);
         }
         tour.say("%nBoth devices and the warm place are lost. Only the cartridges are left.");
@@ -52,7 +53,8 @@ final class TapeSteps {
         run("archive", "restore", "--from-tape", "--last", last, "--store", warm, meta, NameText.of(files.data()));
         tour.stage.mount();
 
-        Process agent = start(ProcessBuilder.Redirect.appendTo(files.agentLog().toFile()), "archive", "run", "-p", volume);
+        Process agent =
+                start(ProcessBuilder.Redirect.appendTo(files.agentLog().toFile()), "archive", "run", "-p", volume);
         try {
             long start = tour.now();
             ArchiveSteps.compareReport(tour);
@@ -87,7 +89,8 @@ final class TapeSteps {
                 System.getProperty("java.class.path"),
                 "org.scoutfs.app.Main"));
         command.addAll(List.of(words));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output);
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output);
         builder.environment().put(LIBRARY_VARIABLE, NameText.of(files.library()));
         return builder.start();
     }

@@ -235,8 +235,7 @@ public enum Alert {
             "programs get no file locks",
             "let a host with this program lead: unmount the leader, and give most quorum slots to such hosts. If"
                     + " programs on different hosts never lock the same files, mount with file_locks=local instead",
-            "The kernel module leads, so a lock would not hold against other hosts. Lock calls"
-                    + " fail with ENOLCK."),
+            "The kernel module leads, so a lock would not hold against other hosts. Lock calls" + " fail with ENOLCK."),
     DAEMON_RESTARTED(
             Severity.WARNING,
             "the daemon has died in the last ten minutes, and a new one serves the mount",
@@ -316,8 +315,7 @@ public enum Alert {
             Severity.WARNING,
             "the archive waits for a decision",
             "{run 'scoutfs status', which says what to decide and how}",
-            "Releases are held up for lack of copies, a setting is not confirmed, or a"
-                    + " retirement has stopped."),
+            "Releases are held up for lack of copies, a setting is not confirmed, or a" + " retirement has stopped."),
     ARCHIVE_KEY_UNCONFIRMED(
             Severity.WARNING,
             "files are not released, because the key of a store has no second copy",

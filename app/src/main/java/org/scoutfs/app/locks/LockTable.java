@@ -151,8 +151,7 @@ final class LockTable {
     private static String whyNotListed(Answer answer) {
         return switch (answer) {
             case UNSUPPORTED -> "is of the kernel module: its locks are local, and not listed";
-            case OLD_LEADER ->
-                "cannot be asked while the kernel module leads: its locks are not listed";
+            case OLD_LEADER -> "cannot be asked while the kernel module leads: its locks are not listed";
             case NO_LEADER -> "cannot be asked without a leader: its locks are not listed; see 'scoutfs status'";
             case LISTED, NO_ANSWER -> "does not answer: its locks are not listed, and hold until it is fenced";
         };

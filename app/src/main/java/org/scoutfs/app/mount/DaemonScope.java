@@ -81,9 +81,12 @@ final class DaemonScope {
     /** Not in a container that only sees the host's {@code /run}: there its process id would name another process. */
     private static boolean isUnderSystemd() throws IOException {
         return Files.isDirectory(Path.of("/run/systemd/system"))
-                && Files.readSymbolicLink(ProcessFiles.path(ProcessFiles.SELF, "")).toString().equals(pid())
+                && Files.readSymbolicLink(ProcessFiles.path(ProcessFiles.SELF, ""))
+                        .toString()
+                        .equals(pid())
                 // hidepid hides it from users
-                && (Files.notExists(ProcessFiles.path(1, "comm")) || ProcessFiles.PROC.name(1).equals("systemd"));
+                && (Files.notExists(ProcessFiles.path(1, "comm"))
+                        || ProcessFiles.PROC.name(1).equals("systemd"));
     }
 
     /** Other users than root may not inspect process 1. Nor may root of a user namespace, for whom this is false. */

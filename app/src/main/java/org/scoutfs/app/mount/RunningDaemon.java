@@ -116,9 +116,7 @@ record RunningDaemon(long pid, List<String> words) {
             return LedgerFile.of(fd);
         } catch (NoSuchFileException e) {
             throw new FsException(
-                    Errno.EOPNOTSUPP,
-                    "its daemon has no ledger, and its log says why: unmount and mount again",
-                    e);
+                    Errno.EOPNOTSUPP, "its daemon has no ledger, and its log says why: unmount and mount again", e);
         }
     }
 

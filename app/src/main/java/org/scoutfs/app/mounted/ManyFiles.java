@@ -125,9 +125,7 @@ final class ManyFiles {
     }
 
     private static String whyNoWalk(Errno errno) {
-        return errno == Errno.EINVAL
-                ? "the kernel module has no --recursive: name the files with find and xargs"
-                : "";
+        return errno == Errno.EINVAL ? "the kernel module has no --recursive: name the files with find and xargs" : "";
     }
 
     /** With the path before each line, unless there is only one file. */

@@ -19,8 +19,8 @@ import org.scoutfs.format.UsageTotal;
 import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 
 /**
- * Copies sums into the {@link UsageTotal}s that rules compare. It writes attributes of the root directory. A total
- * that another directory has an attribute for is left to that one.
+ * Copies sums into the {@link UsageTotal}s that rules compare. It writes attributes of the root directory. A total that
+ * another directory has an attribute for is left to that one.
  */
 final class UsageTotals {
     private static final QuotaOwner NO_PROJECT = new QuotaOwner(Kind.PROJECT, 0);

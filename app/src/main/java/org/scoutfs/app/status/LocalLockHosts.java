@@ -56,8 +56,7 @@ final class LocalLockHosts {
                 member.report().local()
                         ? Stream.of(member.name() + " has local locks until it mounts again without file_locks=local")
                         : Stream.empty();
-            case UNSUPPORTED ->
-                Stream.of(member.name() + " has local locks: it runs the kernel module");
+            case UNSUPPORTED -> Stream.of(member.name() + " has local locks: it runs the kernel module");
             case NO_ANSWER, NO_LEADER, OLD_LEADER -> Stream.of(member.name() + " has not said whether its locks hold");
         };
     }

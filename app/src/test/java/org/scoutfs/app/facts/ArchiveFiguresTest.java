@@ -54,7 +54,8 @@ class ArchiveFiguresTest {
 
     @Test
     void figuresFromASampleSaySo() {
-        ArchiveFigures figures = of(store(new ArchiveBacklog(1, 5000, 20 * MIB, DiskOnly.of(20 * MIB), 1, false, false), MIB));
+        ArchiveFigures figures =
+                of(store(new ArchiveBacklog(1, 5000, 20 * MIB, DiskOnly.of(20 * MIB), 1, false, false), MIB));
 
         assertThat(figures.contentsText()).startsWith("about 25 MiB on disk only, about 75 MiB archived");
     }

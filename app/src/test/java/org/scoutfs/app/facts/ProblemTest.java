@@ -214,8 +214,11 @@ class ProblemTest {
     private List<Problem> withOffer(ArchiveProgress.Agent agent, String obstacle) throws InterruptedException {
         DiskState disk =
                 new DiskState(FSID, 0, null, new SpaceOffer(60, 1, 1, true, obstacle), new TreeSet<>(Set.of("111111")));
-        StoreFacts store =
-                new StoreFacts("/cold", new ArchiveProgress(0, FSID, agent, Map.of(), null, null, null, Rates.NONE, null), new ArchiveBacklog(FSID, 0, 0, DiskOnly.of(0), 0, false, false), disk);
+        StoreFacts store = new StoreFacts(
+                "/cold",
+                new ArchiveProgress(0, FSID, agent, Map.of(), null, null, null, Rates.NONE, null),
+                new ArchiveBacklog(FSID, 0, 0, DiskOnly.of(0), 0, false, false),
+                disk);
         return Problem.of(readMounts(), List.of(store), 0);
     }
 
@@ -236,7 +239,11 @@ class ProblemTest {
     @Test
     void anAgentIsNotCalledDeadWhileTheMetadataDeviceIsFull() throws Exception {
         mount("f.a.r.a", "127.0.0.1:42000", "metadata_full 1\n", SOUND_VOLUME);
-        StoreFacts store = new StoreFacts("/cold", new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, null, Rates.NONE, null), null, null);
+        StoreFacts store = new StoreFacts(
+                "/cold",
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, null, Rates.NONE, null),
+                null,
+                null);
 
         assertThat(Problem.of(readMounts(), List.of(store), 0).getLast().advice())
                 .startsWith("first make room on the metadata device");
@@ -250,8 +257,16 @@ class ProblemTest {
                 "/cold does not answer; and 1 more failure",
                 "/cold/store: Connection timed out",
                 "cannot read store: s3.example answers with status 504")) {
-            ArchiveProgress reported =
-                    new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.STORE, reason), null, null, null, Rates.NONE, null);
+            ArchiveProgress reported = new ArchiveProgress(
+                    0,
+                    1,
+                    ArchiveProgress.Agent.RUNNING,
+                    Map.of(ArchiveTrouble.STORE, reason),
+                    null,
+                    null,
+                    null,
+                    Rates.NONE,
+                    null);
             List<StoreFacts> stores = List.of(
                     new StoreFacts("/cold", reported, null, null), TestFacts.failed("/cold", new IOException(reason)));
             assertThat(Problem.of(List.of(), stores, 0))
@@ -266,8 +281,11 @@ class ProblemTest {
     @Test
     void aStoreThatHasMissedARestoreOnlyAsksForItsAdoption() {
         Map<ArchiveTrouble, String> troubles = Map.of(ArchiveTrouble.UNADOPTED, "why", ArchiveTrouble.STORE, "old");
-        StoreFacts store =
-                new StoreFacts("/cold", new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, troubles, null, null, null, Rates.NONE, null), null, null);
+        StoreFacts store = new StoreFacts(
+                "/cold",
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, troubles, null, null, null, Rates.NONE, null),
+                null,
+                null);
 
         assertThat(Problem.of(List.of(), List.of(store), 0))
                 .extracting(Problem::advice)
@@ -281,8 +299,11 @@ class ProblemTest {
             all.put(trouble, "because of " + trouble);
         }
         all.remove(ArchiveTrouble.UNADOPTED);
-        StoreFacts store =
-                new StoreFacts("/tape", new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, null, Rates.NONE, null), null, null);
+        StoreFacts store = new StoreFacts(
+                "/tape",
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, null, Rates.NONE, null),
+                null,
+                null);
 
         List<Problem> problems = Problem.of(List.of(), List.of(store), 0);
 

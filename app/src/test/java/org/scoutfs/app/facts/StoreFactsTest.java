@@ -40,8 +40,16 @@ class StoreFactsTest {
     @Test
     void aStoreWithDamageOrOfWhichNothingIsKnownIsNotCalledWhole() {
         ArchiveBacklog none = new ArchiveBacklog(1, 0, 0, DiskOnly.of(0), 0, false, false);
-        ArchiveProgress damaged =
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a"), null, null, null, Rates.NONE, null);
+        ArchiveProgress damaged = new ArchiveProgress(
+                0,
+                1,
+                ArchiveProgress.Agent.RUNNING,
+                Map.of(ArchiveTrouble.DAMAGED, "/a"),
+                null,
+                null,
+                null,
+                Rates.NONE,
+                null);
         assertThat(text(damaged, none)).contains("not known to be whole");
         assertThat(new StoreFacts("store", null, none, null).backlogText().orNull())
                 .isNull();
@@ -63,7 +71,16 @@ class StoreFactsTest {
     void aStoreNamesItsVolumeAlsoInAdvice() {
         StoreFacts damaged = new StoreFacts(
                 "/mnt/cold",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(ArchiveTrouble.DAMAGED, "/a"), null, null, null, Rates.NONE, null),
+                new ArchiveProgress(
+                        0,
+                        1,
+                        ArchiveProgress.Agent.RUNNING,
+                        Map.of(ArchiveTrouble.DAMAGED, "/a"),
+                        null,
+                        null,
+                        null,
+                        Rates.NONE,
+                        null),
                 null,
                 null);
 

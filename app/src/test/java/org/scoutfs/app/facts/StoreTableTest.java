@@ -114,8 +114,10 @@ class StoreTableTest {
 
     @Test
     void showsTheProgressOfARetirement() {
-        assertThat(retiring(new StoreMarks("40 %", NOW, ProtectionCheck.NONE))).contains("  old: retiring into new for 10 minutes; 40 %");
-        assertThat(retiring(new StoreMarks("40 %", NOW - 300, ProtectionCheck.NONE))).anyMatch(line -> line.endsWith("as of 5 minutes ago"));
+        assertThat(retiring(new StoreMarks("40 %", NOW, ProtectionCheck.NONE)))
+                .contains("  old: retiring into new for 10 minutes; 40 %");
+        assertThat(retiring(new StoreMarks("40 %", NOW - 300, ProtectionCheck.NONE)))
+                .anyMatch(line -> line.endsWith("as of 5 minutes ago"));
         assertThat(retiring(StoreMarks.NONE)).anyMatch(line -> line.contains("retire' is not running"));
     }
 

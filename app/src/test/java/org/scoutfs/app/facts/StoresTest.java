@@ -76,7 +76,8 @@ class StoresTest {
             if (!sound.join()) {
                 throw new IOException("down");
             }
-            return new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null);
+            return new ArchiveProgress(
+                    0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null);
         }
 
         @Override

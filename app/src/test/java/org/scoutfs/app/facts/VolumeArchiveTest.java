@@ -16,8 +16,7 @@ import org.scoutfs.archive.status.StoreMarks;
 
 /** What waits for the administrator is a problem of the volume, with the command that ends it. */
 class VolumeArchiveTest {
-    private static final KnownStore RETIRING =
-            new KnownStore(1, "cold", "/cold", KnownStore.State.RETIRING, 2, 0);
+    private static final KnownStore RETIRING = new KnownStore(1, "cold", "/cold", KnownStore.State.RETIRING, 2, 0);
 
     private static List<Problem> problems(ArchiveSettings settings, Map<Long, StoreMarks> marks) {
         return new VolumeArchive("/mnt/a", settings, Roster.EMPTY, marks).problems("1");
@@ -58,7 +57,8 @@ class VolumeArchiveTest {
         ArchiveSettings settings = ArchiveSettings.NONE.with(RETIRING);
 
         assertAdvises(problems(settings, Map.of()), "store retire -p /mnt/a cold");
-        assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1, ProtectionCheck.NONE)))).isEmpty();
+        assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1, ProtectionCheck.NONE))))
+                .isEmpty();
     }
 
     @Test

@@ -217,7 +217,8 @@ class FrozenSitesIT {
     private void readStates() throws Exception {
         for (String state : states.splitWithDelimiters("(?m)^# ", 0)) {
             if (state.contains("\n")) {
-                List<String> words = List.of(state.substring(0, state.indexOf('\n')).split(" "));
+                List<String> words =
+                        List.of(state.substring(0, state.indexOf('\n')).split(" "));
                 for (String store : words.subList(2, words.size())) {
                     restore(store, words.get(0), Path.of(words.get(1)), state.substring(state.indexOf('\n') + 1));
                 }
@@ -234,8 +235,10 @@ class FrozenSitesIT {
 
     private void restoreFromCartridges(String... options) throws Exception {
         Path second = Files.createDirectory(dir.resolve("second"));
-        Programs.shell(10, "cd '%s'; truncate -s 64G meta.img data.img; cp -a '%s' library"
-                .formatted(second, environment.get("SCOUTFS_TAPE_FOLDER")));
+        Programs.shell(
+                10,
+                "cd '%s'; truncate -s 64G meta.img data.img; cp -a '%s' library"
+                        .formatted(second, environment.get("SCOUTFS_TAPE_FOLDER")));
         String library = environment.put("SCOUTFS_TAPE_FOLDER", at("second/library"));
         List<String> words = new ArrayList<>(List.of("archive", "restore", "--from-tape", "--only"));
         words.addAll(List.of(options));
@@ -255,7 +258,8 @@ class FrozenSitesIT {
     private void requireFiles(Path tree, String sums) throws Exception {
         Path list = Files.writeString(dir.resolve("sums"), sums, ISO_8859_1);
         String script = "cd '%s'; sha256sum --quiet --strict -c '%s'; find . -type f -size -%dc -printf x";
-        assertThat(Programs.shell(300, script.formatted(tree, list, MAX_LISTED_BYTES)).length())
+        assertThat(Programs.shell(300, script.formatted(tree, list, MAX_LISTED_BYTES))
+                        .length())
                 .as("files in %s", tree)
                 .isEqualTo(sums.lines().count());
     }
@@ -278,7 +282,9 @@ class FrozenSitesIT {
     private static String sumsOfRelease(String prefix) throws IOException {
         StringBuilder sums = new StringBuilder();
         for (Row row : ReleaseVolume.manifest()) {
-            if (row.content() != null && row.size() < MAX_LISTED_BYTES && row.path().startsWith(prefix)) {
+            if (row.content() != null
+                    && row.size() < MAX_LISTED_BYTES
+                    && row.path().startsWith(prefix)) {
                 String path = row.names().stream()
                         .map(name -> new String(name, ISO_8859_1))
                         .collect(Collectors.joining("/"));

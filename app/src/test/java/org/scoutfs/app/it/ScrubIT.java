@@ -146,8 +146,7 @@ class ScrubIT {
                         .exitCode())
                 .isZero();
         ArchiveAgent.acceptOneCopy(mnt);
-        assertThat(InProcess.run("archive", "run", "-p", mnt, "--once")
-                        .exitCode())
+        assertThat(InProcess.run("archive", "run", "-p", mnt, "--once").exitCode())
                 .isZero();
         assertThat(scrub("--data", store).out())
                 .endsWith(": clean; %.2f KiB read\n".formatted(2 * contents.length / 1024.0));

@@ -107,8 +107,7 @@ class ServicesIT {
 
         assertThat(started("verify", "/run/a"))
                 .isEqualTo("archive|verify|-p|/run/a|--budget|100G|--every|30d|--max-age|1y|");
-        assertThat(started("verify", "/run/b"))
-                .isEqualTo("archive|verify|-p|/run/b|--budget|1T|");
+        assertThat(started("verify", "/run/b")).isEqualTo("archive|verify|-p|/run/b|--budget|1T|");
     }
 
     @Test

@@ -154,8 +154,7 @@ class TapeDrillIT {
 
             Files.writeString(volume.mountPoint().resolve("later"), "later");
             Programs.succeed(SECONDS, List.of("sync", "-f", volume.mountPoint().toString()));
-            assertThat(drives.succeed(SECONDS, "run", "--once"))
-                    .contains("archived 2 files");
+            assertThat(drives.succeed(SECONDS, "run", "--once")).contains("archived 2 files");
             volume.unmount();
             volume.check();
         }

@@ -105,7 +105,8 @@ class UpgradeIT {
                 Programs.succeed(120, with(bash, CommandJvm.command().toArray(String[]::new)));
 
                 agent.start();
-                await().atMost(120, TimeUnit.SECONDS).untilAsserted(() -> assertThat(outdated.log()).contains(REFUSED));
+                await().atMost(120, TimeUnit.SECONDS)
+                        .untilAsserted(() -> assertThat(outdated.log()).contains(REFUSED));
                 writeAndAwaitRelease("after");
                 assertThat(top().resolve("before")).hasContent("before");
                 assertThat(top().resolve("after")).hasContent("after");

@@ -25,19 +25,19 @@ class RequestLinesTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void eachEncodingOfNotepadWorks(String encoding) throws Exception {
-        String text = "\ufeff# mine\r\n\r\nStage \"Z:\\th\u00e8se\\a b\"\r\nstage\t\\\\host\\share\\c\\\r\nPIN 2w  d \r\n";
+        String text =
+                "\ufeff# mine\r\n\r\nStage \"Z:\\th\u00e8se\\a b\"\r\nstage\t\\\\host\\share\\c\\\r\nPIN 2w  d \r\n";
         assertThat(calls(text.getBytes(Charset.forName(encoding))))
                 .containsExactly("archive|stage|--no-wait|--|th\u00e8se/a b|c", "archive|pin|--no-wait|--for=2w|--|d");
     }
 
     @Test
     void pathsStayPaths() throws Exception {
-        String text = "state a\\b\nstate -\nstate @list\nstate\u00a0--json\nstate 'a'\nstate Z:\\\ndeleted a\ndeleted b";
+        String text =
+                "state a\\b\nstate -\nstate @list\nstate\u00a0--json\nstate 'a'\nstate Z:\\\ndeleted a\ndeleted b";
         assertThat(calls(text.getBytes(UTF_8)))
                 .containsExactly(
-                        "archive|state|--|a/b|./-|@list|--json|'a'|.",
-                        "archive|deleted|--|a",
-                        "archive|deleted|--|b");
+                        "archive|state|--|a/b|./-|@list|--json|'a'|.", "archive|deleted|--|a", "archive|deleted|--|b");
     }
 
     @ParameterizedTest

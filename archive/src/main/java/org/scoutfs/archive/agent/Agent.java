@@ -263,8 +263,8 @@ public final class Agent {
 
     private End session(Volume volume, StoreSet set, SessionThreads threads, MailboxThread asked)
             throws FsException, IOException, InterruptedException {
-        Pressure pressure =
-                new Pressure(host.clock(), () -> ReleasePolicy.of(set.settings()).highPercent());
+        Pressure pressure = new Pressure(
+                host.clock(), () -> ReleasePolicy.of(set.settings()).highPercent());
         ArchiveContext context = new ArchiveContext(volume, set, log, threads::isEnding, pressure);
         try {
             CopiesUpgrade.run(context, options.dryRun());

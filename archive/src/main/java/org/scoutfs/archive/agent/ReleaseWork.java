@@ -217,7 +217,7 @@ final class ReleaseWork {
         return !stop.getAsBoolean() && (all || !isDue(startNanos + TURN_NANOS));
     }
 
-    private void serveRequests( boolean all) throws FsException, IOException {
+    private void serveRequests(boolean all) throws FsException, IOException {
         long start = clock.nanoTime();
         long before = log.get(AgentCount.FILES_RELEASED);
         if (all || isDue(nextRequestsNanos)) {
@@ -234,7 +234,7 @@ final class ReleaseWork {
         }
     }
 
-    private void releaseAged( boolean all) throws FsException, IOException {
+    private void releaseAged(boolean all) throws FsException, IOException {
         long start = clock.nanoTime();
         if (all || isDue(nextAgeNanos) && !online.isInRound()) {
             long shortest = Stream.concat(Stream.of(Rule.DEFAULT), book.rules().all().stream())
@@ -283,8 +283,7 @@ final class ReleaseWork {
             freed += online.releaseLastResort(excess - freed, keepSeconds);
         }
         if (options.dryRun() && freed < excess) {
-            freed += online.releaseUnreviewed(
-                    ReviewPosition.read(volume).next(), excess - freed);
+            freed += online.releaseUnreviewed(ReviewPosition.read(volume).next(), excess - freed);
         }
         // If too little was freed, pause longer: the other files may not be released yet, or are not reviewed.
         nextSpaceNanos = clock.nanoTime() + (freed < excess && !isInRound() ? SCAN_NANOS : pauseNanos(0));

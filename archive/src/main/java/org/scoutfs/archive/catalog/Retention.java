@@ -93,8 +93,8 @@ final class Retention {
     }
 
     /**
-     * Whether two consecutive states belong to one history. A store may have no record of its histories, so a
-     * falling seq also counts as a new one.
+     * Whether two consecutive states belong to one history. A store may have no record of its histories, so a falling
+     * seq also counts as a new one.
      */
     static boolean isOneHistory(CatalogState state, CatalogState next, List<Integer> begins) {
         return Long.compareUnsigned(state.seq(), next.seq()) <= 0

@@ -50,8 +50,8 @@
  *
  * <h2>The index of removals</h2>
  *
- * <p>{@link org.scoutfs.archive.catalog.RemovalIndex} has records of the kind {@code VOLUME} and the inode 0.
- * Each value begins with the seq of a state, as 8 big-endian bytes.
+ * <p>{@link org.scoutfs.archive.catalog.RemovalIndex} has records of the kind {@code VOLUME} and the inode 0. Each
+ * value begins with the seq of a state, as 8 big-endian bytes.
  *
  * <pre>
  * part 2                  the first state that the index covers, then 8 bytes of the SHA-256 of the super block's record.
@@ -66,9 +66,8 @@
  * <h2>Memory</h2>
  *
  * <p>Changes are sorted in 32 MiB; beyond that in temporary files that take about what the segment will. The set of
- * existing inodes takes up to a bit for each assigned inode number ({@link org.scoutfs.archive.catalog.InodeSet}):
- * 128 KiB for a million files, 128 MiB for a billion, and up to as much again for directories that are still to be
- * read.
+ * existing inodes takes up to a bit for each assigned inode number ({@link org.scoutfs.archive.catalog.InodeSet}): 128
+ * KiB for a million files, 128 MiB for a billion, and up to as much again for directories that are still to be read.
  */
 @NullMarked
 package org.scoutfs.archive.catalog;

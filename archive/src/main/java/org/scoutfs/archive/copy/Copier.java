@@ -72,7 +72,7 @@ public final class Copier {
             throws IOException, FsException {
         long size = as.size();
         boolean summed = ContentsSum.isAffordable(size, as.holeBytes(), given);
-        try (Arena arena =  Arena.ofConfined();
+        try (Arena arena = Arena.ofConfined();
                 ObjectWriter writer = store.write(withStoredBytes(as, file))) {
             if (summed) {
                 writer.beginSum();

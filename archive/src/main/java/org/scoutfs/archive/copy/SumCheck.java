@@ -18,9 +18,7 @@ import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
-/**
- * Compares the {@link GivenSum} of a file, as it was just read, with the sum of a copy.
- */
+/** Compares the {@link GivenSum} of a file, as it was just read, with the sum of a copy. */
 final class SumCheck {
     private static final SumCheck NONE = new SumCheck(null);
 

@@ -22,8 +22,8 @@ import org.scoutfs.format.OfflineVersion;
  * Which copies a file has, and which it needs. The status is computed from the facts of the file alone, without asking
  * any store.
  *
- * <p>A copy counts only if it has the present contents, its store is not lost or retired, and it is not known
- * to be damaged.
+ * <p>A copy counts only if it has the present contents, its store is not lost or retired, and it is not known to be
+ * damaged.
  *
  * @param wanted the ids of the stores in which the file's rule requires a copy
  * @param unusable the ids of the stores whose copies do not count

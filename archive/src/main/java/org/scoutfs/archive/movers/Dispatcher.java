@@ -129,9 +129,7 @@ final class Dispatcher<T> {
         return batchWeight() < MAX_FACTOR * batchBytes;
     }
 
-    /**
-     * Starts the dispatcher's thread if there are movers and it is not running yet. Thread-safe.
-     */
+    /** Starts the dispatcher's thread if there are movers and it is not running yet. Thread-safe. */
     void start() throws FsException {
         VolumeIndexes indexes = context.volume().indexes();
         if (context.isStopped() || !running.compareAndSet(false, true)) {

@@ -49,7 +49,9 @@ interface PresentFiles {
 
             @Override
             public boolean exists(long ino) throws FsException {
-                return !volume.indexes().facts(List.of(ino), false, (_, _) -> {}).isEmpty();
+                return !volume.indexes()
+                        .facts(List.of(ino), false, (_, _) -> {})
+                        .isEmpty();
             }
 
             @Override

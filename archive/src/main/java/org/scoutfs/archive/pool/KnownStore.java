@@ -77,9 +77,7 @@ public record KnownStore(
     }
 
     public KnownStore withState(State other, long nowSeconds) {
-        return other == state
-                ? this
-                : new KnownStore(id, name, place, other, heir, nowSeconds, traffic, key, namesake);
+        return other == state ? this : new KnownStore(id, name, place, other, heir, nowSeconds, traffic, key, namesake);
     }
 
     public KnownStore withName(String other) {

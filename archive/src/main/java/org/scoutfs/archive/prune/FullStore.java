@@ -12,9 +12,9 @@ import org.scoutfs.error.FsException;
  *
  * <p>The copy of a removed file is normally deleted only after a state without that file is published. A directory
  * store reserves room for that state, but a bucket with a quota cannot, and a directory without that reserve may be
- * completely full. The latest state would then keep the copies of all removed files forever. So if a store
- * accepts no more contents and no past is to be kept, these copies are deleted at once. A {@linkplain GivenUpObjects
- * note} is written before each deletion. Not thread-safe.
+ * completely full. The latest state would then keep the copies of all removed files forever. So if a store accepts no
+ * more contents and no past is to be kept, these copies are deleted at once. A {@linkplain GivenUpObjects note} is
+ * written before each deletion. Not thread-safe.
  */
 final class FullStore {
     /**

@@ -52,8 +52,7 @@ final class NextState {
 
     /**
      * Returns whether an inode is known not to be a regular file, so that a copy with its number belongs to an earlier
-     * history. Always false in the first history, whose objects may stem from several
-     * volumes or restores.
+     * history. Always false in the first history, whose objects may stem from several volumes or restores.
      */
     boolean isNotRegularFile(long ino) throws FsException, IOException {
         LatestState base = firstState > 0 ? base() : null;

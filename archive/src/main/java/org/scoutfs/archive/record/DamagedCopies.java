@@ -123,7 +123,7 @@ public final class DamagedCopies {
             // Skip an unchanged mark. Setting it changes the inode, so each failed read would cause a new state of the
             // catalog, which is then written to tape.
             if (indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
-                            .noneMatch(file -> Objects.equals(file.attribute(name), value))) {
+                    .noneMatch(file -> Objects.equals(file.attribute(name), value))) {
                 indexes.change(List.of(new AttributeChange(ino, name, value)), (_, _) -> {});
             }
         } catch (FsException e) {

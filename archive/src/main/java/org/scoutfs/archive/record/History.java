@@ -72,8 +72,8 @@ public final class History {
     private static final int MAX_DROPPED = 10_000;
 
     /**
-     * The form of the token that volume and store share to prove a common history: random number, seq and time. A
-     * token may also be the random number alone.
+     * The form of the token that volume and store share to prove a common history: random number, seq and time. A token
+     * may also be the random number alone.
      */
     private static final Pattern TOKEN = Pattern.compile("\\p{XDigit}{16}\\.(\\d{1,18})\\.(\\d{1,18})");
 

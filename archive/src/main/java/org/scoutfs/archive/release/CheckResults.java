@@ -114,9 +114,8 @@ final class CheckResults {
                 }
                 StoredObject table = check.requireSound(file, store, record, early, parts);
                 holds.storeAnswers(store.id());
-                VolumeFile.Range differs = compared.add(record.object())
-                        ? check.firstDifference(file, store, record, early, table)
-                        : null;
+                VolumeFile.Range differs =
+                        compared.add(record.object()) ? check.firstDifference(file, store, record, early, table) : null;
                 held = differs == null ? null : differs(file, differs, named);
             } catch (ObjectException e) {
                 held = unsound(file, store, record, e);

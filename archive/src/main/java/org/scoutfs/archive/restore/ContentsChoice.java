@@ -285,8 +285,8 @@ public final class ContentsChoice {
     }
 
     /**
-     * Returns whether a record can belong to an inode. A data version above the inode's belongs to another history;
-     * a restored volume may have such records.
+     * Returns whether a record can belong to an inode. A data version above the inode's belongs to another history; a
+     * restored volume may have such records.
      */
     private static boolean canBelongTo(ArchiveRecord record, InodeItem item) {
         return item.size() != 0

@@ -61,8 +61,7 @@ final class LoadRequests {
      * @throws DamagedObjectException if the last request for the file has failed for good; the next call requests it
      *     again
      */
-    boolean request(VolumeIndexes indexes, long ino, IndexMark mark, long awaitedByte)
-            throws FsException, IOException {
+    boolean request(VolumeIndexes indexes, long ino, IndexMark mark, long awaitedByte) throws FsException, IOException {
         return request(indexes, ino, mark, awaitedByte, asked, asked::remove);
     }
 

@@ -43,9 +43,7 @@ public final class ReleaseWarning {
                 causes.add("the rule '" + rule.name() + "'");
             }
         }
-        if (!book.indexes()
-                .marked(Marked.first(IndexMark.Kind.RELEASE, 0), 1)
-                .isEmpty()) {
+        if (!book.indexes().marked(Marked.first(IndexMark.Kind.RELEASE, 0), 1).isEmpty()) {
             causes.add("requests of users");
         }
         return causes;

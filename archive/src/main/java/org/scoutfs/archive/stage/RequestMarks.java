@@ -33,9 +33,8 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
     /** Also sets the marks of online files, in the same call to the mount. A file counts as remaining if that fails. */
     Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, Staging staging) throws FsException {
         return end(inos, failures, (unreadable, marks) -> {
-            List<RuledFile> files = staging.files().book()
-                    .find(List.copyOf(inos), unreadable)
-                    .inodes();
+            List<RuledFile> files =
+                    staging.files().book().find(List.copyOf(inos), unreadable).inodes();
             long now = staging.context().nowSeconds();
             for (RuledFile file : files) {
                 if (file.facts().stat().isRegular() && !OfflineFile.isOffline(file.facts())) {

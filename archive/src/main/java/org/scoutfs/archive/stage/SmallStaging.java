@@ -94,7 +94,8 @@ public final class SmallStaging {
         long seconds = staging.clock.wallTime().seconds();
         AtomicBoolean answered = new AtomicBoolean();
         Map<Long, SmallObjects.Contents> read = staging.stores().readSmall(copies, () -> answered.set(true));
-        List<OfflineFile> left = stage(batch, read, copy -> copy.store().staged().add(copy.location(), 0, seconds));
+        List<OfflineFile> left =
+                stage(batch, read, copy -> copy.store().staged().add(copy.location(), 0, seconds));
         for (OfflineFile file : left) {
             if (answered.get() && file.copies().size() > 1 && !read.containsKey(file.ino())) {
                 noteDamage(file);

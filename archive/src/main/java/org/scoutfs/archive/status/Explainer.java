@@ -38,7 +38,12 @@ public final class Explainer implements Answerer {
         }
         Obstacles obstacles = Obstacles.of(context, file, isFailing);
         long now = context.nowSeconds();
-        return Explanation.of(file, context.stores().all(), obstacles, context.stores().settings(), now)
+        return Explanation.of(
+                        file,
+                        context.stores().all(),
+                        obstacles,
+                        context.stores().settings(),
+                        now)
                 .encode();
     }
 }

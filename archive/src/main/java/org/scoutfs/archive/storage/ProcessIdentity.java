@@ -26,7 +26,8 @@ public record ProcessIdentity(String place, long pid, String start) {
     }
 
     private static String bootAndNamespace() throws IOException {
-        String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        String boot =
+                Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
         String namespace = Files.readSymbolicLink(ProcessFiles.path(ProcessFiles.SELF, "ns/pid"))
                 .toString()
                 .replaceAll("[^0-9]", "");

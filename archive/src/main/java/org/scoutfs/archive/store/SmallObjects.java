@@ -127,7 +127,9 @@ public record SmallObjects(List<CopyLocation> locations) {
                 for (SmallObjects group : group(named.keySet())) {
                     group.readSound(store.storage(), (now, stored) -> {
                         CopyLocation location = Objects.requireNonNull(named.get(now));
-                        sound.put(location, new Contents(location, contentsOf(stored).toArray(ValueLayout.JAVA_BYTE)));
+                        sound.put(
+                                location,
+                                new Contents(location, contentsOf(stored).toArray(ValueLayout.JAVA_BYTE)));
                     });
                 }
             } catch (NoSuchFileException e) {
@@ -186,7 +188,8 @@ public record SmallObjects(List<CopyLocation> locations) {
         MemorySegment all = MemorySegment.ofArray(new byte[(int) bytes()]);
         storage.read(locations.getFirst().object(), start, all.asByteBuffer());
         for (CopyLocation location : locations) {
-            MemorySegment stored = all.asSlice(part(location).offset() - start, part(location).bytes());
+            MemorySegment stored =
+                    all.asSlice(part(location).offset() - start, part(location).bytes());
             if (isSound(location.name(), stored)) {
                 sound.accept(location, stored);
             }

@@ -73,7 +73,9 @@ record StoreHeader(
                 + (version > 3 && !packs ? " packs=no" : "")
                 + (contents.isEmpty() ? "" : " contents=" + URLEncoder.encode(contents, UTF_8))
                 + (key.isEmpty() ? "" : " key=" + key)
-                + (version < ArchiveStore.VERSION ? "" : " layout=" + kind.name().toLowerCase(Locale.ROOT))
+                + (version < ArchiveStore.VERSION
+                        ? ""
+                        : " layout=" + kind.name().toLowerCase(Locale.ROOT))
                 + "\n";
     }
 

@@ -15,9 +15,7 @@ public final class Ahead<T> implements AutoCloseable {
     private final StoreLink link;
     private final Steps<T> steps;
     private final Map<Long, Transfer<T>> started = new TreeMap<>();
-    /**
-     * The transfer whose result was returned last. It stays open, because its slot accounts for that memory.
-     */
+    /** The transfer whose result was returned last. It stays open, because its slot accounts for that memory. */
     private @Nullable Transfer<T> taken;
 
     /** Defines which steps exist, and how to run them. */

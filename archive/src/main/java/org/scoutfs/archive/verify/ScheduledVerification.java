@@ -77,9 +77,7 @@ public final class ScheduledVerification {
     public record Options(
             long budgetBytes, long everySeconds, @Nullable Long maxAgeSeconds, boolean restoreCold, boolean repair) {}
 
-    /**
-     * @throws FsException if the store belongs to another volume or another history
-     */
+    /** @throws FsException if the store belongs to another volume or another history */
     public ScheduledVerification(ArchiveContext context, ArchiveStore store, Options options)
             throws FsException, IOException {
         this.volume = context.volume();

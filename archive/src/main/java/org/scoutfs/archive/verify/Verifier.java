@@ -54,8 +54,8 @@ import org.scoutfs.host.HostClock;
 
 /**
  * Verifies one store. It reads back the copies of the volume's files, the catalog, and the copies that only earlier
- * states need, and compares their checksums. Records that lack their SHA-256 get it. Copies
- * on tape are only compared with the indexes. Not thread-safe.
+ * states need, and compares their checksums. Records that lack their SHA-256 get it. Copies on tape are only compared
+ * with the indexes. Not thread-safe.
  */
 public final class Verifier {
     /** The number of files that are verified together; about as many as a pack holds. */
@@ -273,8 +273,8 @@ public final class Verifier {
     }
 
     /**
-     * Returns the facts of files. A damaged file is skipped here, and reported when it is
-     * verified by itself. The files that have a mark of damage are remembered.
+     * Returns the facts of files. A damaged file is skipped here, and reported when it is verified by itself. The files
+     * that have a mark of damage are remembered.
      */
     List<FileFacts> facts(List<Long> inos) throws FsException, IOException {
         List<FileFacts> files = volume.indexes().facts(inos, false, (_, _) -> {});
@@ -324,8 +324,8 @@ public final class Verifier {
     }
 
     /**
-     * Reports a copy whose sum differs from that of an older copy of its version. Such a copy was made of
-     * bytes that had decayed on disk.
+     * Reports a copy whose sum differs from that of an older copy of its version. Such a copy was made of bytes that
+     * had decayed on disk.
      */
     private void compareWithFirstCopy(CurrentCopy copy) {
         ArchiveRecord own = copy.record();
@@ -655,7 +655,9 @@ public final class Verifier {
      * store gets no copy of such a file.
      */
     private boolean isNameless(long ino) throws FsException {
-        return volume.indexes().facts(List.of(ino), false, VolumeIndexes.Failed.THROW).isEmpty();
+        return volume.indexes()
+                .facts(List.of(ino), false, VolumeIndexes.Failed.THROW)
+                .isEmpty();
     }
 
     /** Returns whether a store that the volume still uses has the contents of a released file. */

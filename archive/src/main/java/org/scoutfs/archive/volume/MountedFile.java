@@ -94,7 +94,8 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public boolean replaceRecord(RecordChange change) throws FsException {
-        return Attempt.to("set an archive attribute of the file", () -> volume.batches().replace(change));
+        return Attempt.to(
+                "set an archive attribute of the file", () -> volume.batches().replace(change));
     }
 
     @Override

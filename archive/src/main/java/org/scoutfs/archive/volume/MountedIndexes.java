@@ -63,14 +63,13 @@ final class MountedIndexes implements VolumeIndexes {
      *
      * @return how many of the inodes were handled, which is at least one
      */
-    private int addFacts(List<Long> inos, boolean withLinks, Failed failed, List<FileFacts> into)
-            throws FsException {
+    private int addFacts(List<Long> inos, boolean withLinks, Failed failed, List<FileFacts> into) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
             FileRequest request = new FileRequest(
                     NameText.encode(withLinks ? NumberedInodes.WITH_LINKS : ""),
                     inos.stream().map(FileRequest.Item::new).toList());
             MemorySegment out = arena.allocate(ANSWER_BYTES);
-            int bytes = send( BulkOrder.FILE_FACTS, request.write(arena), out);
+            int bytes = send(BulkOrder.FILE_FACTS, request.write(arena), out);
             ByteBuffer answer = out.asSlice(0, bytes).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
             int seen = 0;
             for (; answer.hasRemaining(); seen++) {
@@ -119,7 +118,7 @@ final class MountedIndexes implements VolumeIndexes {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment in = arena.allocateFrom(ValueLayout.JAVA_BYTE, AttributeChange.encode(changes));
             MemorySegment out = arena.allocate((long) changes.size() * Outcome.BYTES);
-            send( BulkOrder.CHANGE_ATTRIBUTES, in, out);
+            send(BulkOrder.CHANGE_ATTRIBUTES, in, out);
             for (int i = 0; i < changes.size(); i++) {
                 int outcome = Le.i32(out, (long) i * Outcome.BYTES);
                 FsException why = outcome < 0 ? new FsException(Errno.of(-outcome)) : null;

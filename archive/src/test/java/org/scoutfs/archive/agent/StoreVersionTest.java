@@ -28,7 +28,8 @@ class StoreVersionTest {
 
                     f.start();
 
-                    f.v.await("the version", () -> ArchiveStore.open(f.path(A), 1).version() == ArchiveStore.VERSION);
+                    f.v.await(
+                            "the version", () -> ArchiveStore.open(f.path(A), 1).version() == ArchiveStore.VERSION);
                 }
                 f.v.awaitCopies(f.v.create("/file", 100), A);
             });

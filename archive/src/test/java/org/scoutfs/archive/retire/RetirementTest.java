@@ -412,8 +412,8 @@ class RetirementTest {
             f.start();
             v.awaitCopies(v.create("/old", 100), A);
             f.awaitState(A);
-            f.change(now -> now.with(
-                    new KnownStore(B, "next", f.path(B).toString(), KnownStore.State.ACTIVE, 0, v.now())));
+            f.change(now ->
+                    now.with(new KnownStore(B, "next", f.path(B).toString(), KnownStore.State.ACTIVE, 0, v.now())));
             v.pause(10);
             v.awaitCopies(v.create("/new", 100), A, B);
             f.awaitState(A);
@@ -506,9 +506,7 @@ class RetirementTest {
             f.add(A, B);
             f.start();
             v.awaitCopies(v.create("/f", 100), A, B);
-            f.store(A)
-                    .statuses()
-                    .save("dead", "time " + (v.now() + 3600) + "\narchives true\n");
+            f.store(A).statuses().save("dead", "time " + (v.now() + 3600) + "\narchives true\n");
 
             retire(A, B);
 

@@ -77,9 +77,8 @@ final class RosterSite implements AutoCloseable {
     /** Runs a test in the simulation, and then stops the agents. */
     void run(Simulation.Body test) throws Exception {
         v.cluster.simulation.call(TimeUnit.HOURS.toNanos(2), () -> {
-            change(settings -> settings.withKnown(A, "tape", 1)
-                    .withKnown(B, "disk", 1)
-                    .with(Setting.SETTLE, 0L));
+            change(settings ->
+                    settings.withKnown(A, "tape", 1).withKnown(B, "disk", 1).with(Setting.SETTLE, 0L));
             TestContexts.acceptOneCopy(v.volume, v.clock());
             test.run();
             first.stop();
@@ -195,13 +194,7 @@ final class RosterSite implements AutoCloseable {
 
         void start() {
             AgentOptions options = new AgentOptions("/volume", false, false, false, 1, 1, 5000, 1000, 60_000, true);
-            agent = new Agent(
-                    this::open,
-                    options,
-                    node.host,
-                    log,
-                    _ -> volume(),
-                    (_, _, _) -> Devices.NONE);
+            agent = new Agent(this::open, options, node.host, log, _ -> volume(), (_, _, _) -> Devices.NONE);
             running = new FutureTask<>(agent::run);
             node.host.threads().platform("agent", running);
         }

@@ -62,7 +62,11 @@ class RuledFilesTest {
     }
 
     private Rule rule(long ino) throws FsException {
-        return RuleBook.of(v.volume, v.log).find(List.of(ino)).inodes().getFirst().rule();
+        return RuleBook.of(v.volume, v.log)
+                .find(List.of(ino))
+                .inodes()
+                .getFirst()
+                .rule();
     }
 
     @Test

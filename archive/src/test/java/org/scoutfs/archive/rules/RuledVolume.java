@@ -245,11 +245,7 @@ public final class RuledVolume implements AutoCloseable {
         ArchiveContext context = context();
         FileStatus file = Objects.requireNonNull(new FileStatuses(context).read(ino));
         return Explanation.of(
-                file,
-                stores,
-                Obstacles.of(context, file, _ -> false),
-                ArchiveSettings.read(volume),
-                now());
+                file, stores, Obstacles.of(context, file, _ -> false), ArchiveSettings.read(volume), now());
     }
 
     @Override

@@ -206,7 +206,8 @@ class StoredRulesTest {
             ##
             #[[rule]]
             #files = '*.[ch]'
-            #stub = 1""";
+            #stub = 1\
+            """;
 
         assertThat(StoredRules.text(value)).isEqualTo(text);
         assertThat(fits(StoredRules.decode(value), "a.c")).isTrue();

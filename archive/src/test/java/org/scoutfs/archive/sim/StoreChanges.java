@@ -36,12 +36,7 @@ final class StoreChanges {
         world.lostContents.forEach(store::countAsDamaged);
         world.stores = Stream.concat(world.stores.stream(), Stream.of(store)).toList();
         KnownStore known = new KnownStore(
-                store.direct().id(),
-                store.toString(),
-                store.toString(),
-                KnownStore.State.ACTIVE,
-                0,
-                world.seconds());
+                store.direct().id(), store.toString(), store.toString(), KnownStore.State.ACTIVE, 0, world.seconds());
         life.await(life.commands.changeSettings(now -> now.with(
                 known.withKey(TestKeys.confirmed(store.direct(), "", "").key()))));
         store.addedNanos = world.nanos.getAsLong();

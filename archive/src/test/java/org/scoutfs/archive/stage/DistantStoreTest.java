@@ -83,8 +83,7 @@ class DistantStoreTest {
 
     private ArchiveContext otherProcess(Traffic traffic) throws Exception {
         ArchiveStore store = f.openAgain();
-        KnownStore known =
-                new KnownStore(store.id(), "far", "far", KnownStore.State.ACTIVE, 0, 0).withTraffic(traffic);
+        KnownStore known = new KnownStore(store.id(), "far", "far", KnownStore.State.ACTIVE, 0, 0).withTraffic(traffic);
         ArchiveSettings settings = TestContexts.ONE_COPY.with(known);
         StoreSet stores =
                 new StoreOpener(_ -> store, f.node.host, 0).openKnown(settings).toSet(settings);

@@ -65,7 +65,8 @@ class ArchiveBacklogTest {
         assertThat(f.archiver().pass(false)).isEqualTo(1);
         f.clock.pass(60);
 
-        assertThat(backlog()).isEqualTo(new ArchiveBacklog(f.volume.fsid(), 1, 300, DiskOnly.of(4096), since, false, false));
+        assertThat(backlog())
+                .isEqualTo(new ArchiveBacklog(f.volume.fsid(), 1, 300, DiskOnly.of(4096), since, false, false));
         f.volume.unlink(ino);
         assertThat(backlog().files()).isZero();
     }

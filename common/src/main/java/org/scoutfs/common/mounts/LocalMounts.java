@@ -104,8 +104,7 @@ public final class LocalMounts {
         Path directory = words.size() > 2 ? realPath(daemon, words.getLast()) : null;
         try {
             return directory != null
-                    && devicesAt(MountTable.ofThread(daemon.pid()), directory)
-                            .contains(mount.device())
+                    && devicesAt(MountTable.ofThread(daemon.pid()), directory).contains(mount.device())
                     && Objects.equals(realPath(daemon, words.get(words.size() - 2)), realPath(daemon, mount.source()));
         } catch (IOException e) {
             // It has just ended.

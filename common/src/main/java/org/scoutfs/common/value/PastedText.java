@@ -90,8 +90,8 @@ public final class PastedText {
     }
 
     /**
-     * Names the first character that only looks like one of ASCII; empty if there is none. Invisible characters need
-     * no remark, because all messages spell them out.
+     * Names the first character that only looks like one of ASCII; empty if there is none. Invisible characters need no
+     * remark, because all messages spell them out.
      */
     public static String remark(String text) {
         Matcher found = LOOK_ALIKE.matcher(text);

@@ -79,13 +79,9 @@ final class PageDropper {
         dropAround(ino, pages(start, end));
     }
 
-    /**
-     * The page with this byte, unless it is locked: then nothing can be stored in it.
-     */
+    /** The page with this byte, unless it is locked: then nothing can be stored in it. */
     void dropUnlocked(long ino, long offset) {
-        submit(ino, List.of(pages(offset, offset + 1)))
-                .getFirst()
-                .await(clock, LOCKED_NANOS);
+        submit(ino, List.of(pages(offset, offset + 1))).getFirst().await(clock, LOCKED_NANOS);
     }
 
     /** Whole files, as long as nothing is in the way. @return the first one that needs more care */

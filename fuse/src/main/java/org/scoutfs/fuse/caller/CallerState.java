@@ -82,8 +82,7 @@ public final class CallerState {
         }
         long dumps = (own | signals(status, "ShdPnd")) & DUMPS;
         return dumps != 0
-                && (dumps & ~(signals(status, "SigBlk") | signals(status, "SigIgn") | signals(status, "SigCgt")))
-                        != 0
+                && (dumps & ~(signals(status, "SigBlk") | signals(status, "SigIgn") | signals(status, "SigCgt"))) != 0
                 && status.contains("\nTracerPid:\t0\n");
     }
 

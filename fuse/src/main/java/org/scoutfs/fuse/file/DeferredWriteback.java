@@ -39,9 +39,7 @@ public final class DeferredWriteback {
     private static final long PAUSE_NANOS = 1_000_000_000;
     private static final System.Logger LOG = System.getLogger(DeferredWriteback.class.getName());
 
-    /**
-     * The bytes are never compared.
-     */
+    /** The bytes are never compared. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Store(OpenFile file, long offset, byte[] bytes) {}
 

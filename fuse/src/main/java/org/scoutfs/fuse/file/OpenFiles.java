@@ -10,9 +10,7 @@ import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.host.Host;
 import org.scoutfs.vfs.Vfs;
 
-/**
- * The files that programs have open. Safe for all threads.
- */
+/** The files that programs have open. Safe for all threads. */
 public final class OpenFiles {
     public final Handles handles = new Handles();
     public final WritableFiles writable = new WritableFiles();

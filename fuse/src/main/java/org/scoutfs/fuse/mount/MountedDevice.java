@@ -143,8 +143,7 @@ public final class MountedDevice {
 
     /**
      * Changes the flags of a mount, as {@code mount -o remount} does. mount(8) may call the kernel's newer functions
-     * for that, which refuse what mount tables say of a FUSE mount; mount(2) is the one that
-     * takes it.
+     * for that, which refuse what mount tables say of a FUSE mount; mount(2) is the one that takes it.
      *
      * @param directory where a volume is mounted
      * @param set flags of mount(2) to add

@@ -17,9 +17,7 @@ import org.scoutfs.ledger.Records;
  * exchanged, plus 1. Then come 16 words: a count, and the two marks below.
  */
 final class LookupRecords {
-    /**
-     * A predecessor has counted, and may have died before its reply or amid a FORGET: the count may be too high.
-     */
+    /** A predecessor has counted, and may have died before its reply or amid a FORGET: the count may be too high. */
     private static final long INHERITED = 1L << 62;
 
     /** The kernel has not had the inode, and the count has not changed since. */

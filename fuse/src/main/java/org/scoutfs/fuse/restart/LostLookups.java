@@ -10,8 +10,8 @@ import org.scoutfs.fuse.notify.Notifier;
 import org.scoutfs.host.HostClock;
 
 /**
- * Gives back the lookups that a predecessor has counted and the kernel does not have. They would keep a deleted
- * file's space in use, and revocations waiting for its inode. Safe for all threads.
+ * Gives back the lookups that a predecessor has counted and the kernel does not have. They would keep a deleted file's
+ * space in use, and revocations waiting for its inode. Safe for all threads.
  *
  * <p>The kernel says whether it has an inode. It does not have it either while a FORGET or a reply is on its way, so a
  * count goes only if the answer is no twice, with a pause and no change of the count in between.

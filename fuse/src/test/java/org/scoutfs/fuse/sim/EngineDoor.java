@@ -72,8 +72,10 @@ record EngineDoor(String name, LocalVfs vfs) implements Door {
 
     @Override
     public void rename(String from, String to) throws FsException {
-        try (HeldEntry source = PathWalk.of(vfs, ROOT, Vfs.ROOT_INO, NameText.encode(from)).walk(false);
-                HeldEntry target = PathWalk.of(vfs, ROOT, Vfs.ROOT_INO, NameText.encode(to)).walk(false)) {
+        try (HeldEntry source = PathWalk.of(vfs, ROOT, Vfs.ROOT_INO, NameText.encode(from))
+                        .walk(false);
+                HeldEntry target = PathWalk.of(vfs, ROOT, Vfs.ROOT_INO, NameText.encode(to))
+                        .walk(false)) {
             vfs.rename(ROOT, source.dir(), source.name(), target.dir(), target.name(), 0);
         }
     }

@@ -155,8 +155,7 @@ final class S3Upload implements ObjectStorage.Upload {
     @Override
     public void finish() throws IOException {
         if (parts == null) {
-            checksum = ETags.normalize(
-                    bucket.put(name, new Body(List.copyOf(part)), this::setClass));
+            checksum = ETags.normalize(bucket.put(name, new Body(List.copyOf(part)), this::setClass));
         } else {
             guarded(upload -> {
                 sendOnThisThread(upload);

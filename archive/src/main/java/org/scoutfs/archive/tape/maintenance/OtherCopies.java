@@ -120,7 +120,7 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
             // Opens only regular files: in another history the inode number may belong to a FIFO, and opening that
             // would block.
             if (indexes.facts(List.of(ino), false, (_, _) -> {}).stream()
-                            .noneMatch(facts -> VolumeFile.State.of(facts).regular())) {
+                    .noneMatch(facts -> VolumeFile.State.of(facts).regular())) {
                 throw new DamagedObjectException("the file is gone");
             }
             file = staging.volume().open(ino, Volume.Access.READ_DEVICE);

@@ -9,8 +9,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.jr.ob.JSON;
 
 /**
- * What the agent with the drives knows about a tape store, kept as JSON in one line of the agent's status. The
- * line does not change while the agent is idle.
+ * What the agent with the drives knows about a tape store, kept as JSON in one line of the agent's status. The line
+ * does not change while the agent is idle.
  *
  * @param problem why the devices cannot be reached; otherwise empty
  * @param alerts the TapeAlert flags of the changer

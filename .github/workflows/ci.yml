@@ -28,7 +28,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven
       - uses: actions/checkout@v4
         with:
-          # Earlier releases are built from the history.
+          # The start of the upgrade test is built from the history.
           fetch-depth: 0
           persist-credentials: false
       - run: git config --system --add safe.directory '*'

@@ -133,7 +133,7 @@ class Host:
 
     def set_option(self, name, value):
         file = self.runtime_file(f"mount_options/{name}")
-        if file:  # an earlier release may lack it
+        if file:  # A mount that has ended has none.
             file.write_text(f"{value}\n")
 
     def freeze(self):

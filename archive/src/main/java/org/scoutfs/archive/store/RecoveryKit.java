@@ -18,7 +18,7 @@ public final class RecoveryKit {
     private RecoveryKit() {}
 
     /**
-     * Writes those of the two objects that are missing, or differ from this release's. Cartridges carry their own
+     * Writes those of the two objects that are missing, or differ from this program's. Cartridges carry their own
      * instructions.
      */
     public static void update(ArchiveStore store) throws IOException {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Chooses the owner, group and mode for a file that this process restores through the agent.
@@ -16,10 +17,10 @@ import org.scoutfs.fs.Modes;
 record OwnIds(int uid, int gid, boolean mapped) {
     static OwnIds ofProcess() {
         try {
-            Path self = Path.of("/proc/self");
+            Path self = ProcessFiles.path(ProcessFiles.SELF, "");
             Path map = self.resolve("uid_map");
             return new OwnIds(
-                    (Integer) Files.getAttribute(self, "unix:uid"),
+                    ProcessFiles.uid(ProcessFiles.SELF),
                     (Integer) Files.getAttribute(self, "unix:gid"),
                     Files.exists(map) && !Files.readString(map).matches("\\s*0\\s+0\\s+4294967295\\s*"));
         } catch (IOException e) {

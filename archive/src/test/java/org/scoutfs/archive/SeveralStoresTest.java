@@ -105,6 +105,8 @@ class SeveralStoresTest {
             Files.write(lost, damaged);
             stage();
             assertThat(f.volume.inode(ino).bytes).isEqualTo(bytes(1, 5000));
+            // With this mark, a release would check only the copy that the file came from.
+            f.volume.inode(ino).moreRecords.remove("scoutfs.hide.mark.recalled");
             assertThat(release()).isEqualTo(Releaser.Outcome.REFUSED);
             Files.write(lost, whole);
             assertThat(release()).isEqualTo(Releaser.Outcome.RELEASED);

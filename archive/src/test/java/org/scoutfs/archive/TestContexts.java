@@ -3,6 +3,7 @@ package org.scoutfs.archive;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import org.scoutfs.archive.agent.Agent;
@@ -99,6 +100,8 @@ public final class TestContexts {
                             store.id(),
                             store.location(),
                             host.clock().wallTime().seconds());
+                    // As 'store add' does for a store that was rebuilt in another place.
+                    settings = settings.with(Objects.requireNonNull(settings.store(store.id())).withPlace(store.location()));
                 }
                 return change.apply(settings);
             });

@@ -84,7 +84,7 @@ build_command() {
 # Modules that jdeps finds, and those that are only looked up by name: signals, and what one needs to look into a daemon.
 make_runtime() {
     "$java_home/bin/jlink" --add-modules java.base,java.logging,java.naming,java.xml,jdk.httpserver,jdk.net,jdk.unsupported,jdk.jcmd,jdk.jfr \
-        --compress zip-6 --generate-cds-archive --vm server --no-header-files --no-man-pages --output "$tree/runtime"
+        --compress zip-6 --generate-cds-archive --vm server --no-header-files --no-man-pages --output "$tree/runtime" > /dev/null
     rm -f -- "$tree"/runtime/lib/server/classes_*.jsa
 }
 

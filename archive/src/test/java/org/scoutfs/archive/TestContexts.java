@@ -11,6 +11,7 @@ import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.agent.Devices;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
@@ -101,7 +102,8 @@ public final class TestContexts {
                             store.location(),
                             host.clock().wallTime().seconds());
                     // As 'store add' does for a store that was rebuilt in another place.
-                    settings = settings.with(Objects.requireNonNull(settings.store(store.id())).withPlace(store.location()));
+                    KnownStore known = Objects.requireNonNull(settings.store(store.id()));
+                    settings = settings.with(known.withPlace(store.location()));
                 }
                 return change.apply(settings);
             });

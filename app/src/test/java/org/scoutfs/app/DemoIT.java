@@ -100,7 +100,7 @@ class DemoIT {
             assertThat(result.out()).contains("through FUSE", "scoutfs umount");
             assertThat(result.out())
                     .containsSubsequence(ARCHIVED_RELEASED_RECALLED)
-                    .contains("No agent runs");
+                    .contains("\n\nThe volume is mounted on", "No agent runs");
             Scoutfs.Result release =
                     Scoutfs.run(dir, "archive", "release", "-p", "volume/mnt", "--store", "disk", "volume/mnt/report");
             assertThat(release.exitCode()).as(release.err()).isZero();

@@ -62,10 +62,11 @@ final class MisplacedOptions {
             commands.add("scoutfs archive settings" + volume + values);
         }
         commands.forEach(run.getErr()::println);
+        boolean any = commands.stream().anyMatch(line -> !line.startsWith("#"));
         return new FsException(
                 Errno.EINVAL,
                 "the agent takes no stores and settings as options, since the volume keeps them for all agents",
-                new Advice((commands.isEmpty() ? "the volume has these stores, so" : "run the commands above. Then")
+                new Advice((any ? "run the commands above. Then" : "the volume knows these stores, so")
                         + " remove these options, which the service has from SCOUTFS_ARCHIVE_OPTIONS in"
                         + " /etc/scoutfs/archive*.conf"));
     }

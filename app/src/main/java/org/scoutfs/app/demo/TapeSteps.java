@@ -31,7 +31,7 @@ final class TapeSteps {
     void play() throws IOException, FsException, InterruptedException {
         String warm = NameText.of(files.warm());
         String report = volume + "/" + ArchiveSteps.NAME;
-        tour.say("%nA simulated library in a folder takes the place of the store on disk.");
+        tour.paragraph("A simulated library in a folder takes the place of the store on disk.");
         run("tape", "simulate", NameText.of(files.library()), "--size", "12M");
         run("archive", "store", "lose", "-p", volume, ArchiveSteps.STORE_NAME, "--force");
         DemoFiles.removeTree(files.store());
@@ -45,7 +45,7 @@ final class TapeSteps {
                 ArchiveStore.open(files.warm(), tour.host.random().nextLong())) {
             last = CatalogOnTape.lastBarcode(store);
         }
-        tour.say("%nBoth devices and the warm place are lost. Only the cartridges are left.");
+        tour.paragraph("Both devices and the warm place are lost. Only the cartridges are left.");
         tour.stage.unmount();
         DemoFiles.removeTree(files.warm());
         files.wipeDevices();

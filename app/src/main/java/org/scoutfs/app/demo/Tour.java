@@ -90,6 +90,12 @@ final class Tour implements AutoCloseable {
         out.flush();
     }
 
+    /** Prints a sentence after an empty line. */
+    void paragraph(String sentence) {
+        out.println();
+        say("%s", sentence);
+    }
+
     long now() {
         return host.clock().nanoTime();
     }
@@ -139,12 +145,13 @@ final class Tour implements AutoCloseable {
         String scoutfs = Launcher.name();
         String volume = NameText.of(files.mountPoint());
         if (mounts.isEmpty()) {
-            say("%nThe volume is unmounted. With root and FUSE, try:%n  %s", files.mountCommand());
+            paragraph("The volume is unmounted. With root and FUSE, try:");
+            say("  %s", files.mountCommand());
         } else {
             synchronized (this) {
                 over = true;
             }
-            say("%nThe volume is mounted on %s. No agent runs. Try:", volume);
+            paragraph("The volume is mounted on " + volume + ". No agent runs. Try:");
         }
         if (tape) {
             say("  export %s=%s", TapeSteps.LIBRARY_VARIABLE, NameText.of(files.library()));

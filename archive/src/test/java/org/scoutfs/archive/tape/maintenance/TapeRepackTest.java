@@ -17,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -29,6 +31,7 @@ import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.Rebuild;
 import org.scoutfs.archive.tape.rebuild.Scope;
 import org.scoutfs.archive.tape.rebuild.WarmPlace;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.BytePath;
@@ -209,6 +212,7 @@ class TapeRepackTest {
             site.addStore("B", 1, 40 * MIB, LIMITS);
             List<Long> files = releasedFiles();
             assertThat(jobs.job("lose", "A0")).endsWith("ok");
+            setStateOfLastStore(KnownStore.State.LOST);
             Path second = site.places.removeLast();
             site.start(0);
             assertThat(site.read(0, files.getFirst())).isEqualTo("EIO");
@@ -216,6 +220,7 @@ class TapeRepackTest {
             assertThat(jobs.store().damage().inos()).isNotEmpty();
 
             site.places.add(second);
+            setStateOfLastStore(KnownStore.State.ACTIVE);
             site.start(0);
             jobs.inAgent("repack", "A0");
             for (long ino : files) {
@@ -229,6 +234,15 @@ class TapeRepackTest {
             site.places.removeLast();
             jobs.assertStaged(files);
         });
+    }
+
+    private void setStateOfLastStore(KnownStore.State state) throws Exception {
+        try (Volume volume = site.volume(0)) {
+            ArchiveSettings.change(volume, site.host.clock(), settings -> {
+                KnownStore last = settings.stores().getLast();
+                return settings.with(last.withState(state, last.sinceSeconds()));
+            });
+        }
     }
 
     @Test

@@ -23,7 +23,6 @@ public final class FileCalls {
     private static final int STATX_BYTES = 256;
     private static final int XATTR_BYTES_MAX = 65_535;
     private static final int SEEK_SET = 0;
-    private static final int SEEK_DATA = 3;
     private static final int ENTRIES_BYTES = 32 << 10;
 
     private static final CFunction STATX = CFunction.ofInt("statx");

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +59,14 @@ public final class RecentUses {
 
     @GuardedBy("this")
     private void keepLatest() {
-        own.keySet().stream()
-                .sorted(Comparator.comparing(own::get))
+        List<Long> oldest = own.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
                 .limit(Math.max(0, own.size() - maxEntries))
-                .toList()
-                .forEach(own::remove);
+                .map(Map.Entry::getKey)
+                .toList();
+        for (long ino : oldest) {
+            own.remove(ino);
+        }
     }
 
     /** Returns the Unix time of a file's last use, or 0 if none is known. */

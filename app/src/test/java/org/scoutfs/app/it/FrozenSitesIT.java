@@ -257,9 +257,9 @@ class FrozenSitesIT {
     /** Requires that the tree has the listed files with their contents, and no others. */
     private void requireFiles(Path tree, String sums) throws Exception {
         Path list = Files.writeString(dir.resolve("sums"), sums, ISO_8859_1);
-        String script = "cd '%s'; sha256sum --quiet --strict -c '%s'; find . -type f -size -%dc -printf x";
-        assertThat(Programs.shell(300, script.formatted(tree, list, MAX_LISTED_BYTES))
-                        .length())
+        String script = "cd '%s'; sha256sum --quiet --strict -c '%s'; find . -type f -size -%dc -printf x"
+                .formatted(tree, list, MAX_LISTED_BYTES);
+        assertThat(Programs.shell(300, script).length())
                 .as("files in %s", tree)
                 .isEqualTo(sums.lines().count());
     }

@@ -165,7 +165,7 @@ class BulkIT {
         assertThat(run("remove", link + "/.").output()).contains("use rm").doesNotContain("rename");
         assertThat(inner).as("what a shell makes of .* and .?").exists();
         Path elsewhere = Files.createDirectories(dir.resolve("elsewhere"));
-        assertThat(run("remove", elsewhere.toString()).output()).contains("no directory of a mounted ScoutFS volume");
+        assertThat(run("remove", elsewhere.toString()).output()).contains("no directory of a FUSE mount of ScoutFS");
         assertThat(elsewhere).exists();
     }
 

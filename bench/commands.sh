@@ -32,7 +32,8 @@ compare() {
     rm -f -- "$work"/*.times
     for ((round = 0; round < rounds; round++)); do
         for side in before after; do
-            { time "$work/$side/bin/scoutfs" "${@:2}" > /dev/null 2>&3; } 3>&2 2>> "$work/$side.times"
+            # A site with one store is not well, so status ends with 1.
+            { time "$work/$side/bin/scoutfs" "${@:2}" > /dev/null 2>&3 || [[ $1 == status ]]; } 3>&2 2>> "$work/$side.times"
         done
     done
     awk -v name="$1" -v a="$(median "$work/before.times" "$wall")" -v b="$(median "$work/after.times" "$wall")" \

@@ -138,9 +138,8 @@ public record FileFacts(
     /** Its places in one index. */
     public List<IndexMark> marks(IndexMark.Kind kind) {
         return attributes.keySet().stream()
-                .map(IndexMark::parse)
+                .map(kind::parse)
                 .filter(Objects::nonNull)
-                .filter(mark -> mark.kind() == kind)
                 .sorted(Comparator.comparing(IndexMark::minor, Long::compareUnsigned))
                 .toList();
     }

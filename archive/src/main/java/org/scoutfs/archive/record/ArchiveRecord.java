@@ -155,8 +155,7 @@ public record ArchiveRecord(
     public static List<ArchiveRecord> all(FileFacts file) {
         List<ArchiveRecord> records = new ArrayList<>();
         file.attributes().forEach((name, value) -> {
-            // Most callers see each file once, so this bypasses the cache.
-            ArchiveRecord record = isRecordName(name) ? RecordWords.parse(value, _ -> true) : null;
+            ArchiveRecord record = isRecordName(name) ? parse(value) : null;
             if (record != null && record.object().ino() == file.ino()) {
                 records.add(record);
             }
@@ -231,7 +230,7 @@ public record ArchiveRecord(
 
     /** Parses a record. Returns null if the text is null, or has a form that this version of ScoutFS does not know. */
     public static @Nullable ArchiveRecord parse(@Nullable String text) {
-        return text == null ? null : RecordWords.parse(text, _ -> true);
+        return text == null ? null : ParsedRecords.get(text);
     }
 
     /** Leaves out the digests and names, whose hashes are slow to compute. */

@@ -1,11 +1,12 @@
 package org.scoutfs.srch;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import org.scoutfs.format.SrchEntry;
 
 /**
  * Collects entries in any order and keeps the least of those that occur an odd number of times, up to a limit: what a
- * search remembers, and what a compaction of logs sorts at once. Memory is bounded by twice the limit, 24 bytes each.
+ * search remembers, and what a compaction of logs sorts at once. Memory is bounded by twice the limit, 44 bytes each.
  *
  * <p>When there are more than fit, those above some {@link #bound} are dropped, and everything above it is ignored from
  * then on. So the entries that are kept are exactly right for the range up to the bound: whoever wants the rest looks
@@ -13,8 +14,7 @@ import org.scoutfs.format.SrchEntry;
  */
 final class EntryWindow {
     private final int limit;
-    private long[] words = new long[EntrySort.WORDS * 64];
-    private int count;
+    private final List<SrchEntry> entries = new ArrayList<>();
     private SrchEntry bound;
     private boolean truncated;
 
@@ -39,63 +39,34 @@ final class EntryWindow {
 
     /** Adds one occurrence. */
     void add(SrchEntry entry) {
-        if (entry.compareTo(bound) > 0) {
-            return;
-        }
-        if (count == 2 * limit) {
+        if (entries.size() == 2 * limit && entry.compareTo(bound) <= 0) {
             finish();
-            if (entry.compareTo(bound) > 0) {
-                return;
-            }
         }
-        int at = count * EntrySort.WORDS;
-        if (at == words.length) {
-            long grown = Math.min(words.length * 2L, 2L * limit * EntrySort.WORDS);
-            words = Arrays.copyOf(words, (int) Math.max(grown, at + EntrySort.WORDS));
+        if (entry.compareTo(bound) <= 0) {
+            entries.add(entry);
         }
-        words[at] = entry.hash();
-        words[at + 1] = entry.ino();
-        words[at + 2] = entry.id();
-        count++;
     }
 
-    /** Sorts, cancels pairs and drops what is too much. Before {@link #size} and {@link #get}. */
+    /** Sorts, cancels pairs and drops what is too much. Before {@link #entries}. */
     void finish() {
-        EntrySort.sort(words, count);
-        cancelPairs();
-        if (count > limit) {
-            count = limit;
-            bound = get(count - 1);
+        entries.sort(null);
+        int kept = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            if (kept > 0 && entries.get(kept - 1).equals(entries.get(i))) {
+                kept--;
+            } else {
+                entries.set(kept++, entries.get(i));
+            }
+        }
+        entries.subList(Math.min(kept, limit), entries.size()).clear();
+        if (kept > limit) {
+            bound = entries.getLast();
             truncated = true;
         }
     }
 
-    /** Entries kept. */
-    int size() {
-        return count;
-    }
-
-    /** Entry {@code index} in ascending order. */
-    SrchEntry get(int index) {
-        int at = index * EntrySort.WORDS;
-        return new SrchEntry(words[at], words[at + 1], words[at + 2]);
-    }
-
-    /** Inode number of entry {@code index}. */
-    long ino(int index) {
-        return words[index * EntrySort.WORDS + 1];
-    }
-
-    private void cancelPairs() {
-        int kept = 0;
-        for (int i = 0; i < count; i++) {
-            if (kept > 0 && EntrySort.compare(words, kept - 1, i) == 0) {
-                kept--;
-            } else {
-                System.arraycopy(words, i * EntrySort.WORDS, words, kept * EntrySort.WORDS, EntrySort.WORDS);
-                kept++;
-            }
-        }
-        count = kept;
+    /** Returns the entries that are kept, in ascending order. */
+    List<SrchEntry> entries() {
+        return entries;
     }
 }

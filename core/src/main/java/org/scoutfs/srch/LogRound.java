@@ -38,10 +38,10 @@ final class LogRound {
             }
             window.finish();
             if (!window.isTruncated()) {
-                round.entriesRemoved.add(read - window.size());
+                round.entriesRemoved.add(read - window.entries().size());
             }
-            for (int i = 0; i < window.size(); i++) {
-                write(window.get(i));
+            for (SrchEntry entry : window.entries()) {
+                write(entry);
             }
             if (!window.isTruncated()) {
                 return true;

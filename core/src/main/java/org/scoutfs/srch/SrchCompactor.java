@@ -39,7 +39,7 @@ public final class SrchCompactor {
      * Limits of a round.
      *
      * @param dirtyBytes a SORTED round ends, and a LOG round writes out and goes on, when this much is dirty
-     * @param sortEntries entries of logs that are sorted in memory at once, 24 bytes each, up to twice as many for a
+     * @param sortEntries entries of logs that are sorted in memory at once, 44 bytes each, up to twice as many for a
      *     while; more of them take several passes over the logs
      */
     record Limits(long dirtyBytes, int sortEntries) {

@@ -1,7 +1,6 @@
 package org.scoutfs.srch;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.block.Block;
@@ -110,7 +109,7 @@ public final class SrchSearch {
                 continue;
             }
             window.finish();
-            if (window.size() > 0 || !window.isTruncated()) {
+            if (!window.entries().isEmpty() || !window.isTruncated()) {
                 return new Result(inos(window), !window.isTruncated());
             }
             // All that fitted was cancelled later on.
@@ -122,15 +121,7 @@ public final class SrchSearch {
     }
 
     private static long[] inos(EntryWindow window) {
-        long[] inos = new long[window.size()];
-        int count = 0;
-        for (int i = 0; i < inos.length; i++) {
-            long ino = window.ino(i);
-            if (count == 0 || inos[count - 1] != ino) {
-                inos[count++] = ino;
-            }
-        }
-        return Arrays.copyOf(inos, count);
+        return window.entries().stream().mapToLong(SrchEntry::ino).distinct().toArray();
     }
 
     /** The entry that follows one that is not the greatest of its hash. */

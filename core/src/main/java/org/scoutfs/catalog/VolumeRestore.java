@@ -54,7 +54,7 @@ public final class VolumeRestore {
      */
     public record Result(long inodes, long entries, long emptied, long leftOut) {}
 
-    private static final long ENTRIES_BYTES = 16 << 20;
+    private static final long ENTRIES_BYTES = 32 << 20;
 
     /**
      * The names of a larger directory are sorted by their hashes before they are written, or each transaction would

@@ -42,9 +42,6 @@ public final class Block implements AutoCloseable {
     private final MemorySegment data;
     private final long blkno;
 
-    /** Chain of a bucket of {@link BlockMap}, which owns it. */
-    volatile @Nullable Block next;
-
     private volatile int state = LIVE | 1;
 
     /** What to wait for while the thread that inserted the block reads it from the device; null at other times. */

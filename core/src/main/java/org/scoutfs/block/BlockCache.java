@@ -5,6 +5,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,12 @@ public final class BlockCache implements AutoCloseable {
     private final DirtyBlocks dirtying;
     private final Triggers triggers;
     private final boolean traceLeaks;
-    private final BlockMap map;
+    /**
+     * The live blocks by number. A block that was found may be dead by now, which {@link Block#tryPin} tells. Blocks
+     * are removed by identity, because a writer may have put a new one under the same number.
+     */
+    private final Map<Long, Block> map = new ConcurrentHashMap<>();
+
     private final FrameSlab slab;
     private final Counters counters;
     private final Counter removeStale;
@@ -94,8 +101,6 @@ public final class BlockCache implements AutoCloseable {
         this.triggers = triggers;
         this.traceLeaks = limits.traceLeaks();
         this.identity = new BlockIdentity(fsid, totalMetaBlocks, device.device());
-        int expected = (int) Math.min(1 << 20, limits.maxBytes() / FrameSlab.FRAME_BYTES);
-        this.map = new BlockMap(expected);
         this.slab = new FrameSlab(map, limits.budgetBytes(), limits.maxBytes(), counters);
         this.dirtying = new DirtyBlocks(device, slab, map, identity, traceLeaks);
         this.counters = counters;
@@ -337,7 +342,7 @@ public final class BlockCache implements AutoCloseable {
 
     /** As {@link #readahead(BlockReference)}. */
     public void readahead(long blkno) {
-        if (blkno == 0 || map.find(blkno) != null || device.isForced() || !readaheads.tryAcquire()) {
+        if (blkno == 0 || map.get(blkno) != null || device.isForced() || !readaheads.tryAcquire()) {
             return;
         }
         boolean queued = false;
@@ -463,7 +468,7 @@ public final class BlockCache implements AutoCloseable {
     /** Pinned, with its contents, unverified. */
     private Block getOrRead(long blkno) throws FsException {
         for (; ; ) {
-            Block block = map.find(blkno);
+            Block block = map.get(blkno);
             if (block == null) {
                 block = readMissing(blkno, false);
                 if (block != null) {
@@ -483,7 +488,7 @@ public final class BlockCache implements AutoCloseable {
                 block.close();
                 throw MetaDevice.failed(error);
             } else {
-                map.remove(block);
+                map.remove(block.blkno(), block);
             }
         }
     }
@@ -497,7 +502,7 @@ public final class BlockCache implements AutoCloseable {
         Frame frame = slab.take();
         Block block = new Block(slab, frame, blkno, true, traceLeaks);
         frame.owner = block;
-        if (map.putIfAbsent(block) != null) {
+        if (map.putIfAbsent(block.blkno(), block) != null) {
             block.kill();
             block.close();
             return null;
@@ -530,7 +535,7 @@ public final class BlockCache implements AutoCloseable {
     /** Takes the block, pinned by the caller, out of the cache. */
     private void remove(Block block) {
         if (block.kill()) {
-            map.remove(block);
+            map.remove(block.blkno(), block);
         }
     }
 }

@@ -3,6 +3,7 @@ package org.scoutfs.block;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.MemorySegment;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;
@@ -18,12 +19,12 @@ final class DirtyBlocks {
 
     private final MetaDevice device;
     private final FrameSlab slab;
-    private final BlockMap map;
+    private final Map<Long, Block> map;
     private final BlockIdentity identity;
     private final HostRandom random;
     private final boolean traceLeaks;
 
-    DirtyBlocks(MetaDevice device, FrameSlab slab, BlockMap map, BlockIdentity identity, boolean traceLeaks) {
+    DirtyBlocks(MetaDevice device, FrameSlab slab, Map<Long, Block> map, BlockIdentity identity, boolean traceLeaks) {
         this.device = device;
         this.slab = slab;
         this.map = map;
@@ -99,15 +100,15 @@ final class DirtyBlocks {
     /** Puts the block in the cache, in place of whatever has its number. */
     private void publish(Block block) throws FsException {
         Block present;
-        while ((present = map.putIfAbsent(block)) != null) {
+        while ((present = map.putIfAbsent(block.blkno(), block)) != null) {
             if (!present.tryPin()) {
                 // Whoever took its presence away has not unlinked it yet.
-                map.remove(present);
+                map.remove(present.blkno(), present);
                 continue;
             }
             boolean dirty = present.hasWriter();
             if (!dirty && present.kill()) {
-                map.remove(present);
+                map.remove(present.blkno(), present);
             }
             present.close();
             if (dirty) {

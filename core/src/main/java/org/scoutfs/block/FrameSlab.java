@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.counter.Counter;
@@ -24,8 +25,8 @@ import org.scoutfs.libc.PageMemory;
  * finds nothing, because blocks are dirty or pinned, chunks are added beyond the budget up to the cap, and
  * {@link #trim} gives them back later. At the cap {@link #take} fails; memory never grows further.
  *
- * <p>One lock, a leaf except that stripes of {@link BlockMap} are taken under it. It is taken once for each miss, never
- * for a hit.
+ * <p>One lock, a leaf except that the map of blocks is changed under it. It is taken once for each miss, never for a
+ * hit.
  */
 final class FrameSlab implements AutoCloseable {
     static final int FRAME_BYTES = VolumeLayout.LARGE_BLOCK_SIZE;
@@ -54,7 +55,7 @@ final class FrameSlab implements AutoCloseable {
         }
     }
 
-    private final BlockMap map;
+    private final Map<Long, Block> map;
     private final int budgetFrames;
     private final Counter evictions;
     private final Counter skips;
@@ -76,7 +77,7 @@ final class FrameSlab implements AutoCloseable {
     private int handFrame;
     private boolean closed;
 
-    FrameSlab(BlockMap map, long budgetBytes, long maxBytes, Counters counters) {
+    FrameSlab(Map<Long, Block> map, long budgetBytes, long maxBytes, Counters counters) {
         this.map = map;
         budgetFrames = frames(budgetBytes);
         maxFrames = Math.max(budgetFrames, frames(maxBytes));
@@ -141,7 +142,7 @@ final class FrameSlab implements AutoCloseable {
             for (Frame frame : last.frames) {
                 Block block = frame.owner;
                 if (block != null && block.tryEvict(false)) {
-                    map.remove(block);
+                    map.remove(block.blkno(), block);
                     evictions.increment();
                     give(frame);
                 }
@@ -236,7 +237,7 @@ final class FrameSlab implements AutoCloseable {
             }
             if (block.tryEvict(true)) {
                 assert isUnused(block) : block + " is evicted";
-                map.remove(block);
+                map.remove(block.blkno(), block);
                 frame.owner = null;
                 removals.increment();
                 evictions.increment();

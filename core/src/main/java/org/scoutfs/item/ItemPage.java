@@ -44,8 +44,8 @@ final class ItemPage {
     private static final long VALUE_BITS = OFFSET_BITS | (LENGTH_BITS << LENGTH_SHIFT);
     private static final int MIN_ITEMS = 8;
     private static final int MIN_VALUE_BYTES = 64;
-    /** Rough heap size of a page and its arrays' headers. */
-    private static final int OVERHEAD_BYTES = 160;
+    /** Rough heap size of a page, its arrays' headers and its entry in the map of pages. */
+    private static final int OVERHEAD_BYTES = 240;
 
     /** Range, inclusive. */
     final long start0;

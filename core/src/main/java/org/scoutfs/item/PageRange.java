@@ -1,6 +1,8 @@
 package org.scoutfs.item;
 
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.format.Key;
@@ -24,7 +26,8 @@ final class PageRange {
     /** Told of each page that was made of half of another. */
     private final Consumer<ItemPage> onSplit;
 
-    private final PageIndex index = new PageIndex();
+    /** The pages by their start. */
+    private final TreeMap<Key, ItemPage> pages = new TreeMap<>();
     /** The page used last per type of item: entries of a directory, inodes and back references grow independently. */
     private final @Nullable ItemPage[] hints = new @Nullable ItemPage[HINTS];
 
@@ -39,11 +42,11 @@ final class PageRange {
     }
 
     boolean isEmpty() {
-        return index.size() == 0;
+        return pages.isEmpty();
     }
 
     int size() {
-        return index.size();
+        return pages.size();
     }
 
     /** The page whose range has the key, or null. */
@@ -57,7 +60,7 @@ final class PageRange {
         } else {
             (page == null ? memory.count.knownMiss : memory.count.knownMissKeys).increment();
             memory.count.pageWalk.increment();
-            page = index.floor(key.first(), key.second(), key.third(), k3);
+            page = floor(key);
             if (page == null || !page.endsAtOrAfter(key.first(), key.second(), key.third(), k3)) {
                 return null;
             }
@@ -129,15 +132,45 @@ final class PageRange {
         assert range.contains(page.start(zone)) && range.contains(page.end(zone))
                 : PageInvariants.name(page) + " is outside of lock " + range;
         assert PageInvariants.isWhole(page);
-        index.insert(page);
+        Key start = page.start(zone);
+        ItemPage before = floor(start);
+        link(page, before == null ? first() : before.next);
+        link(before, page);
+        pages.put(start, page);
+        assert PageInvariants.liesBetweenNeighbours(page);
         memory.count.pageAlloc.increment();
         memory.usedBytes.getAndAdd(page.sizeBytes());
     }
 
     private void removePage(ItemPage page) {
-        index.remove(page);
+        if (!pages.remove(page.start(zone), page)) {
+            throw new IllegalStateException("page is not in the index");
+        }
+        link(page.previous, page.next);
+        page.previous = null;
+        page.next = null;
+        page.removed = true;
         memory.count.pageFree.increment();
         memory.usedBytes.getAndAdd(-page.sizeBytes());
+    }
+
+    private static void link(@Nullable ItemPage before, @Nullable ItemPage behind) {
+        if (before != null) {
+            before.next = behind;
+        }
+        if (behind != null) {
+            behind.previous = before;
+        }
+    }
+
+    /** Returns the page with the greatest start that is not after the key; null if there is none. */
+    private @Nullable ItemPage floor(Key key) {
+        Map.Entry<Key, ItemPage> entry = pages.floorEntry(key);
+        return entry == null ? null : entry.getValue();
+    }
+
+    private @Nullable ItemPage first() {
+        return pages.isEmpty() ? null : pages.firstEntry().getValue();
     }
 
     /** Books what a change has done to a page's size. */
@@ -158,12 +191,12 @@ final class PageRange {
         Key last = Key.min(read.end(), range.end());
         while (at.compareTo(last) <= 0) {
             long k3 = KeyWords.tail(at);
-            ItemPage floor = index.floor(at.first(), at.second(), at.third(), k3);
+            ItemPage floor = floor(at);
             Key end;
             if (floor != null && floor.endsAtOrAfter(at.first(), at.second(), at.third(), k3)) {
                 end = floor.end(zone);
             } else {
-                ItemPage behind = floor == null ? index.first() : floor.next;
+                ItemPage behind = floor == null ? first() : floor.next;
                 end = behind == null ? last : Key.min(last, behind.start(zone).decrement());
                 fillGap(read, at, end);
             }
@@ -252,11 +285,9 @@ final class PageRange {
      */
     boolean sweep(int visits) {
         Key from = hand;
-        ItemPage page = from == null
-                ? index.first()
-                : index.floor(from.first(), from.second(), from.third(), KeyWords.tail(from));
+        ItemPage page = from == null ? null : floor(from);
         if (page == null) {
-            page = index.first();
+            page = first();
         }
         for (int n = 0; n < visits && page != null; n++) {
             ItemPage behind = page.next;
@@ -276,7 +307,7 @@ final class PageRange {
 
     /** Forgets all pages. */
     void clear() {
-        for (ItemPage page = index.first(); page != null; page = index.first()) {
+        for (ItemPage page = first(); page != null; page = first()) {
             removePage(page);
         }
         Arrays.fill(hints, null);

@@ -13,14 +13,14 @@
  *   <li>A {@link org.scoutfs.item.ItemPage} is a known part of the range with up to 64 items; keys lie in one array of
  *       longs ({@link org.scoutfs.item.KeyWords}), values in one array of bytes. There is no object per item, neither
  *       to chase nor to collect: about 100 bytes of heap for a directory entry with its key.
- *   <li>{@link org.scoutfs.item.PageIndex} finds a page with two binary searches; the page used last per type of item
- *       is tried first.
+ *   <li>{@link org.scoutfs.item.PageRange} finds a page in a sorted map; the page used last per type of item is tried
+ *       first.
  *   <li>Dirty pages are listed, so that a commit visits nothing clean.
  *   <li>{@code PageInvariants} asserts order, flags and counts of a page.
  * </ul>
  *
  * <pre>
- *   ItemCache -> RangeItems (per lock) -> PageRange -> PageIndex -> ItemPage
+ *   ItemCache -> RangeItems (per lock) -> PageRange -> ItemPage
  *             -> DirtyRanges -> ItemBatch -> BtreeWriter.insertList           ahead of a commit: copies
  *                            -> DirtyItemList -> BtreeWriter.insertList       at commit: in place
  *             -> Forest -> ForestTrees -> ItemRun, ReadItems                  when something is not cached

@@ -7,9 +7,8 @@ import org.scoutfs.format.BtreeBlock;
 import org.scoutfs.format.TotlValue;
 
 /**
- * Applies runs of sorted changes to the leaves a {@link DirtyTree} walks to: by {@link SingleChanges} where they are
- * few, by a {@link LeafPlan} where they are many or the leaf has to be laid out anew. Keeps the memory of plans;
- * belongs to one writer.
+ * Applies runs of sorted changes to the leaves a {@link DirtyTree} walks to, each by a {@link LeafPlan}. Keeps the
+ * memory of plans; belongs to one writer.
  */
 final class LeafChanges {
     /** What a change does. */
@@ -22,14 +21,12 @@ final class LeafChanges {
 
     private final DirtyTree tree;
     private final LeafTally done = new LeafTally();
-    private final SingleChanges single;
     private final LeafPlan plan;
     private final int maxLeaves;
 
     /** @param maxLeaves most leaves that come of one, at least 2 */
     LeafChanges(DirtyTree tree, Policy policy, int maxLeaves) {
         this.tree = tree;
-        this.single = new SingleChanges(policy, done);
         this.plan = new LeafPlan(policy, done);
         this.maxLeaves = maxLeaves;
     }
@@ -54,12 +51,6 @@ final class LeafChanges {
         // What is low after a walk that joins has no sibling.
         boolean mayJoin = tree.leafHasParent() && Node.totalBytes(leaf) >= BtreeBlock.JOIN_LOW_BYTES;
         int to = endOfLeaf(items, from);
-        if (SingleChanges.areFew(leaf, to - from)) {
-            single.apply(leaf, items, from, to, mayJoin, small);
-            if (done.consumed > 0 || done.joinFirst) {
-                return done.consumed;
-            }
-        }
         plan.make(leaf, items, from, to, Math.min(maxLeaves, 1 + tree.roomForLeaves()), mayJoin, small);
         if (plan.fitsInPlace(leaf)) {
             plan.applyInPlace(leaf, items, small);

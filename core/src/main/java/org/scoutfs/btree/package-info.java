@@ -8,9 +8,8 @@
  *
  * <ul>
  *   <li>{@code DirtyTree} walks from the root, makes the path dirty, and splits and joins on the way down;
- *   <li>{@code LeafChanges} applies runs of sorted changes to a leaf, {@code SingleChanges} one by one or
- *       {@code LeafPlan} in one pass; {@code ItemMoves} moves items between neighbours, and all of them lay blocks out
- *       with {@code NodeBuilder};
+ *   <li>{@code LeafChanges} applies runs of sorted changes to a leaf, with a {@code LeafPlan} in one pass;
+ *       {@code ItemMoves} moves items between neighbours, and all of them lay blocks out with {@code NodeBuilder};
  *   <li>{@code Node} is one block and its items, {@code ItemTree} the AVL tree through them, {@code LeafHash} the table
  *       of a leaf;
  *   <li>{@code BlockCheck} looks at a block when it comes from the device, so that everything above may trust offsets

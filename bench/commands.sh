@@ -43,7 +43,8 @@ compare() {
 
 install_as before "$1"
 install_as after "$2"
-scoutfs=$work/after/bin/scoutfs
+# The earlier package makes the site. It may refuse a store of the later one, and would then have less to do.
+scoutfs=$work/before/bin/scoutfs
 mkdir "$work/volume"
 truncate -s 64G "$work/meta" "$work/data"
 "$scoutfs" mkfs -Q 0,127.0.0.1,42000 "$work/meta" "$work/data" > /dev/null

@@ -55,9 +55,9 @@ public final class Storages {
         return NameText.of(NameText.path(store).toAbsolutePath().normalize());
     }
 
-    /** Refuses a place that names a server, unless an earlier release has made a store in a directory of that name. */
+    /** Refuses a place that names a server. */
     private static void requirePath(String place) throws IOException {
-        if (SERVER.matcher(place).lookingAt() && !holdsStore(place)) {
+        if (SERVER.matcher(place).lookingAt()) {
             // The message leaves out the place, which may contain a password.
             throw new IOException(
                     "a place such as HOST:/PATH or s3:/BUCKET is neither a directory nor a bucket: mount a file server"

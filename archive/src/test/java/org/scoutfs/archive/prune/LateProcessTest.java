@@ -175,7 +175,7 @@ class LateProcessTest {
         return writer;
     }
 
-    /** A late mover of an earlier release leaves such a record. */
+    /** Volumes may have such a record, which a mover has set too late. */
     @Test
     void pruneKeepsAndRepairFindsTheCopyOfARecordThatLeadsNowhere() throws Exception {
         long ino = f.archived(LARGE);

@@ -385,7 +385,7 @@ class PruneTest {
         assertThat(f.names("packs/")).containsExactly(f.place(living).object());
     }
 
-    /** Earlier releases mixed the histories of a volume that had gone back. */
+    /** Stored catalogs may mix the histories of a volume that had gone back. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCatalogThatTakesAFileForADirectoryCostsItNoCopy(boolean cold) throws Exception {

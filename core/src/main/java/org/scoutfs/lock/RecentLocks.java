@@ -7,8 +7,9 @@ import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.Zones;
 
 /**
- * The lock used last of those that share a slot, found by inode or index group without making a key. May still name
- * locks that are dead. Safe for all threads.
+ * A trick: the lock used last of those that share a slot, found by inode or index group without making a key. May still
+ * name locks that are dead. Gain: a quarter of the time of an embedded stat ({@code bench/run calls}). Safe for all
+ * threads.
  */
 final class RecentLocks {
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;

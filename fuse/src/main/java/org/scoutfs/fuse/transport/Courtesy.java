@@ -15,7 +15,7 @@ import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A trick, the scheduling hint for reader threads: the caller of a request continues on the processor of the reader
- * that answers it. Gain: open and close take 6.5 instead of 29 µs. Measured by {@code bench/run peers}.
+ * that answers it. Gain: open, read and close take 18 instead of 48 µs. Measured by {@code bench/run peers}.
  *
  * <p>Linux wakes a thread on an idle processor if there is one and the one where it slept is busy, and when an answer
  * is handed over that one is busy: with the reader. So a lone caller changes the processor with each round trip, and

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * File locks of this machine's kernel, also those of other containers. Reading them touches no file system. Asking a
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
  * @param cut whether there may be more
  */
 public record KernelLocks(List<Lock> locks, boolean cut) {
-    public static final Path FILE = Path.of("/proc/locks");
+    public static final Path FILE = ProcessFiles.ROOT.resolve("locks");
 
     /** As {@code 2: -> POSIX ADVISORY WRITE 699 00:2f:28457 0 EOF}; the arrow marks a waiter. Leases do not match. */
     private static final Pattern LINE = Pattern.compile(

@@ -10,6 +10,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A {@link Ledger}'s memory as a file without a name, which lives as long as a process has it open. This process keeps
@@ -54,7 +55,9 @@ public final class LedgerFile implements LedgerMemory {
 
     private LedgerFile(int fd) throws FsException {
         this.fd = fd;
-        this.locks = check(Descriptors.open("/proc/self/fd/" + fd, OpenFlags.O_RDWR | OpenFlags.O_CLOEXEC), "opened");
+        this.locks = check(
+                Descriptors.open(ProcessFiles.descriptor(fd).toString(), OpenFlags.O_RDWR | OpenFlags.O_CLOEXEC),
+                "opened");
     }
 
     public static LedgerFile create() throws FsException {

@@ -150,7 +150,7 @@ public final class NameText {
                 return null;
             }
             try {
-                Path real = Files.readSymbolicLink(Path.of("/proc/self/cwd"));
+                Path real = Files.readSymbolicLink(ProcessFiles.path(ProcessFiles.SELF, "cwd"));
                 return real.equals(known) ? null : real;
             } catch (IOException e) {
                 // no /proc

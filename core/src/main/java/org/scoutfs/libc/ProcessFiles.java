@@ -8,12 +8,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads what {@code /proc} says of processes and threads, in the formats of proc(5). Tests replace {@link #PROC} by a
- * model. Safe for all threads.
+ * Reads what {@code /proc} says of the host, processes and threads, in the formats of proc(5). Tests replace
+ * {@link #PROC} by a model. Safe for all threads.
  */
 public interface ProcessFiles {
     /** Stands for this process, whose number {@code /proc} may not know if it is that of another pid namespace. */
     long SELF = Long.MIN_VALUE;
+
+    /** Stands for the calling thread, which may have left the namespaces of the others. */
+    long THREAD = SELF + 1;
+
+    Path ROOT = Path.of("/proc");
 
     /** Indexes into {@link #stat}. */
     int STATE = 0;
@@ -28,7 +33,17 @@ public interface ProcessFiles {
 
     /** Returns {@code /proc/ID/NAME}. */
     static Path path(long id, String name) {
-        return Path.of("/proc", id == SELF ? "self" : Long.toString(id), name);
+        return ROOT.resolve(id == SELF ? "self" : id == THREAD ? "thread-self" : Long.toString(id), name);
+    }
+
+    /** Returns a path that leads to the file of a descriptor of this process, whatever its name is now. */
+    static Path descriptor(int fd) {
+        return path(SELF, "fd/" + fd);
+    }
+
+    /** Returns the text of a file about the whole host, such as {@code meminfo}, without blanks at its ends. */
+    static String host(String name) throws IOException {
+        return NameText.decode(Files.readAllBytes(ROOT.resolve(name))).strip();
     }
 
     /** Returns the effective user of a process. */
@@ -50,7 +65,7 @@ public interface ProcessFiles {
         return namespace(SELF, "user").equals("user:[4026531837]") || Files.notExists(path(SELF, "ns/user"));
     }
 
-    /** Returns the value of a line {@code NAME: VALUE} of {@code status} or {@code fdinfo}; empty if there is none. */
+    /** Returns the value of a line {@code NAME: VALUE} of {@code status} or the like; empty if there is none. */
     static String field(String text, String name) {
         // Only a newline ends a line: the name of a program may contain a carriage return.
         String lines = "\n" + text + "\n";
@@ -89,7 +104,7 @@ public interface ProcessFiles {
     default int ownThread() {
         try {
             // The link is PID/task/TID.
-            Path link = Files.readSymbolicLink(Path.of("/proc/thread-self"));
+            Path link = Files.readSymbolicLink(path(THREAD, ""));
             return Integer.parseInt(link.getFileName().toString());
         } catch (IOException e) {
             return 0;

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * The mounts of the kernel module on this machine, as sysfs shows them: {@code fs/scoutfs} has a directory
@@ -18,7 +19,7 @@ final class KernelModuleMounts {
 
     /** {@code scoutfs-sysfs-shadow} covers {@code /sys/fs} for the programs that it runs, not for the first process. */
     KernelModuleMounts() {
-        this(List.of(Path.of("/sys"), Path.of("/proc/1/root/sys")));
+        this(List.of(Path.of("/sys"), ProcessFiles.path(1, "root/sys")));
     }
 
     /** @param places where sysfs may be mounted */

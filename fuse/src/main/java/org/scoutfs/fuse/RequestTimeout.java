@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * How long the kernel waits for the answer to a request before it ends the whole mount: Linux has sysctls for it since
@@ -27,7 +28,7 @@ record RequestTimeout(int defaultSeconds, int maxSeconds) {
     /** For the answer to be there before the time is up. */
     private static final int MARGIN_SECONDS = 5;
 
-    private static final Path DIRECTORY = Path.of("/proc/sys/fs/fuse");
+    private static final Path DIRECTORY = ProcessFiles.ROOT.resolve("sys/fs/fuse");
     private static final System.Logger LOG = System.getLogger(RequestTimeout.class.getName());
 
     static RequestTimeout ofKernel() {

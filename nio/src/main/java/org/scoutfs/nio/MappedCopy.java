@@ -5,10 +5,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.scoutfs.libc.Descriptors;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * What programs get that map a file of a volume: a copy of it, in a file in memory that nobody else has. The JDK maps
@@ -26,8 +25,8 @@ final class MappedCopy {
         if (memory < 0) {
             throw new IOException("no file in memory to map: errno " + -memory);
         }
-        try (FileChannel copy = FileChannel.open(
-                Path.of("/proc/self/fd/" + memory), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (FileChannel copy =
+                FileChannel.open(ProcessFiles.descriptor(memory), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long copied = Transfers.to(source, from, size, copy);
             if (copied < size) {
                 throw new IOException(
@@ -41,14 +40,11 @@ final class MappedCopy {
 
     /** The kernel would make room by killing somebody. */
     private static void checkRoom(long size) throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc/meminfo"))) {
-            if (line.startsWith("MemAvailable:")) {
-                long available = Long.parseLong(line.replaceAll("\\D", "")) << 10;
-                if (size > available) {
-                    throw new IOException("mapping copies " + size + " bytes into memory, which has room for "
-                            + available + ": read the file instead");
-                }
-            }
+        String kib = ProcessFiles.field(ProcessFiles.host("meminfo"), "MemAvailable");
+        long available = Long.parseLong(kib.replace(" kB", "")) << 10;
+        if (size > available) {
+            throw new IOException("mapping copies " + size + " bytes into memory, which has room for " + available
+                    + ": read the file instead");
         }
     }
 }

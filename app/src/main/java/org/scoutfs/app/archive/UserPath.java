@@ -18,6 +18,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A path on a mount whose last names may no longer exist. The agent is asked about it on the nearest parent directory
@@ -55,7 +56,8 @@ final class UserPath {
         if (given.isEmpty() || given.indexOf(0) >= 0) {
             throw new FsException(Errno.EINVAL, "a path is empty or has a NUL byte");
         }
-        Path path = NameText.path(given.startsWith("/") ? given : "/proc/self/cwd/" + given);
+        Path path = NameText.path(
+                given.startsWith("/") ? given : ProcessFiles.path(ProcessFiles.SELF, "cwd") + "/" + given);
         if (isDots(path) && Files.isDirectory(path)) {
             path = path.toRealPath();
         }

@@ -22,6 +22,7 @@ import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.libc.Platform;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * System calls on names in open directories, with this process's own rights. Names are bytes, and a symbolic link
@@ -182,7 +183,7 @@ final class Calls implements AutoCloseable {
 
     /** For calls that take no descriptor with O_PATH. It leads to the inode itself, also if that is a symbolic link. */
     private long pathOf(int fd) throws FsException {
-        return text(other, NameText.encode("/proc/self/fd/" + fd));
+        return text(other, NameText.encode(ProcessFiles.descriptor(fd).toString()));
     }
 
     /** Some file systems report only now that a write has failed. */

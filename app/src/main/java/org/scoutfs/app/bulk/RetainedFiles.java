@@ -10,6 +10,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.vfs.ArchiveFiles;
 
 /** Puts restored files under retention, each when it has all its names: it takes none afterwards. One thread. */
@@ -58,7 +59,7 @@ final class RetainedFiles {
                 if (there.ino() != ino || !there.isRegular()) {
                     throw new FsException(Errno.ESTALE);
                 }
-                IoctlFile file = IoctlFile.open("/proc/self/fd/" + fd, OpenFlags.O_RDONLY);
+                IoctlFile file = IoctlFile.open(ProcessFiles.descriptor(fd).toString(), OpenFlags.O_RDONLY);
                 try {
                     file.setAttrX(RETENTION);
                 } finally {

@@ -20,6 +20,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * An archive, read once from its start to its end. Names are below the target whatever they say: a slash at the start
@@ -145,8 +146,11 @@ final class TarSource {
         if (before != null) {
             return before;
         }
-        FileStat self =
-                task.calls().stat(Calls.HERE, NameText.encode("/proc/self")).stat();
+        FileStat self = task.calls()
+                .stat(
+                        Calls.HERE,
+                        NameText.encode(ProcessFiles.path(ProcessFiles.SELF, "").toString()))
+                .stat();
         Timespec now = self.mtime();
         FileStat made = new FileStat(Modes.S_IFDIR | 0755, self.uid(), self.gid(), 0, now, now, 1, 0, 0, 0, 0, 0);
         Item item = Item.bare(NameText.encode(names.getLast()), made, 0);

@@ -13,6 +13,7 @@ import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.OpenFlags;
 import org.scoutfs.libc.PageMemory;
+import org.scoutfs.libc.ProcessFiles;
 
 /** An open directory of a mounted volume, whose daemon runs batches. Walks are for one thread. */
 public final class VolumeDirectory implements BatchRunner, AutoCloseable {
@@ -29,7 +30,7 @@ public final class VolumeDirectory implements BatchRunner, AutoCloseable {
 
     /** Of a directory that is open already. */
     VolumeDirectory(String path, int fd) throws FsException {
-        this(path, "/proc/self/fd/" + fd);
+        this(path, ProcessFiles.descriptor(fd).toString());
     }
 
     private VolumeDirectory(String path, String opened) throws FsException {

@@ -23,6 +23,7 @@ import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * A process that gets open files of this one, which {@link ProcessBuilder} cannot give. Its standard input and output
@@ -133,7 +134,7 @@ final class Child implements AutoCloseable {
     }
 
     private static int highestDescriptor() throws IOException {
-        try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+        try (Stream<Path> open = Files.list(ProcessFiles.path(ProcessFiles.SELF, "fd"))) {
             return open.mapToInt(path -> Integer.parseInt(String.valueOf(path.getFileName())))
                     .max()
                     .orElse(0);

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.scoutfs.error.Errno;
 import org.scoutfs.libc.CFunction;
+import org.scoutfs.libc.ProcessFiles;
 
 /**
  * Keeps a daemon going while its machine runs out of memory. Others may then wait until pages of this mount are
@@ -17,7 +18,7 @@ final class MemoryPressure {
     /** Of prctl(2), since Linux 5.6. Threads that this one starts inherit it. */
     private static final int PR_SET_IO_FLUSHER = 57;
 
-    private static final Path SCORE = Path.of("/proc/self/oom_score_adj");
+    private static final Path SCORE = ProcessFiles.path(ProcessFiles.SELF, "oom_score_adj");
 
     /** Before others, after what must never be killed. */
     static final String LAST = "-900";

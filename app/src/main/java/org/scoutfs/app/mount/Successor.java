@@ -29,6 +29,7 @@ import org.scoutfs.ledger.LedgerFile;
 import org.scoutfs.ledger.Takeover;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.net.ServerNetwork;
 
@@ -147,7 +148,7 @@ final class Successor {
 
     /** Its path is the same, but may lead elsewhere by now. */
     private void checkDevice() throws FsException {
-        Path kept = Path.of("/proc/self/fd/" + descriptors.signOfLife());
+        Path kept = ProcessFiles.descriptor(descriptors.signOfLife());
         if (!MountedDevice.isSame(kept, daemon.metaPath())) {
             throw new FsException(
                     Errno.ENODEV,

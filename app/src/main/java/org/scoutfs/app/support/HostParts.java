@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.scoutfs.app.support.SupportArchive.Part;
 import org.scoutfs.common.command.BuildVersion;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /** What is asked of the host and of other commands. */
 final class HostParts {
@@ -62,7 +63,9 @@ final class HostParts {
                     // of another kernel
                 }
             }
-            to.add("host/mountinfo", lines(read(Path.of("/proc/self/mountinfo")), line -> line.contains("scoutfs")));
+            to.add(
+                    "host/mountinfo",
+                    lines(read(ProcessFiles.path(ProcessFiles.SELF, "mountinfo")), line -> line.contains("scoutfs")));
         });
     }
 

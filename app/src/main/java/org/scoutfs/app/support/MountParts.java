@@ -19,6 +19,7 @@ import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.system.TimedCalls;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /** What is asked of one mount and its daemon. */
 final class MountParts {
@@ -105,7 +106,7 @@ final class MountParts {
 
     /** What the kernel says of it, also where it waits for a device. */
     private static void process(String pid, String place, Target to) throws IOException {
-        Path process = Path.of("/proc", pid);
+        Path process = ProcessFiles.ROOT.resolve(pid);
         to.add(place + "process/status", HostParts.read(process.resolve("status")));
         StringBuilder threads = new StringBuilder();
         for (Path thread : HostParts.entries(process.resolve("task"), "*")) {
@@ -147,7 +148,7 @@ final class MountParts {
     /** Where a daemon logs; empty if that is no file of its own. */
     static List<Path> log(MountFacts mount) {
         try {
-            Path log = Files.readSymbolicLink(Path.of("/proc", mount.get("pid"), "fd", "2"));
+            Path log = Files.readSymbolicLink(ProcessFiles.ROOT.resolve(mount.get("pid"), "fd/2"));
             return log.startsWith("/dev") || !Files.isRegularFile(log) ? List.of() : List.of(log);
         } catch (IOException | InvalidPathException e) {
             return List.of();

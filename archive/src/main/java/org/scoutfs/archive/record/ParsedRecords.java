@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A trick: remembers the records that were parsed last, because a release and a review ask many times for the record of
- * each file of a batch. Without it, the agent spends two fifths of its time for small files on parsing ({@code
- * bench/run transfers small}). Thread-safe: a lost update only costs another parse.
+ * each file of a batch. Without it, the agent spends two fifths of its time for small files on parsing
+ * ({@code bench/run transfers small}). Thread-safe: a lost update only costs another parse.
  */
 final class ParsedRecords {
     /** This is enough for a batch of files in several stores, and takes up to 3 MiB. */

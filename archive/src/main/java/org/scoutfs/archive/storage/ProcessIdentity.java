@@ -3,7 +3,6 @@ package org.scoutfs.archive.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.libc.ProcessFiles;
 
@@ -26,8 +25,7 @@ public record ProcessIdentity(String place, long pid, String start) {
     }
 
     private static String bootAndNamespace() throws IOException {
-        String boot =
-                Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        String boot = ProcessFiles.host("sys/kernel/random/boot_id");
         String namespace = Files.readSymbolicLink(ProcessFiles.path(ProcessFiles.SELF, "ns/pid"))
                 .toString()
                 .replaceAll("[^0-9]", "");

@@ -21,6 +21,7 @@ import org.scoutfs.ioctl.IoctlEntries;
 import org.scoutfs.ioctl.IoctlNumbers;
 import org.scoutfs.ioctl.MailboxStep;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.vfs.ArchiveFiles.AttrX;
 import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
@@ -133,7 +134,7 @@ public final class IoctlFile implements AutoCloseable {
 
     /** Leads to this open file, whatever its name: for what takes names only that the locale has. */
     public File inProc() {
-        return new File("/proc/self/fd/" + fd);
+        return ProcessFiles.descriptor(fd).toFile();
     }
 
     /** Gives a {@link #temporary} file its name. */

@@ -9,6 +9,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
+import org.scoutfs.libc.ProcessFiles;
 
 /** The system calls of an open file: each returns what the call returned, or throws its errno without a text. */
 final class SystemCalls {
@@ -80,7 +81,8 @@ final class SystemCalls {
     /** Gives an open file the name {@code path}. */
     static void link(int fd, String path) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
-            long from = NameText.allocate(arena, "/proc/self/fd/" + fd).address();
+            long from = NameText.allocate(arena, ProcessFiles.descriptor(fd).toString())
+                    .address();
             checked(LINKAT.call(
                     AT_FDCWD, from, AT_FDCWD, NameText.allocate(arena, path).address(), AT_SYMLINK_FOLLOW, 0, 0));
         }

@@ -3,9 +3,9 @@ package org.scoutfs.common.progress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.ProcessFiles;
 import picocli.CommandLine.Option;
 
 /** The option {@code --progress} of commands that may last: without it they say how far they are on a terminal only. */
@@ -38,8 +38,8 @@ public final class ProgressOption {
     /** Whether a descriptor of this process is one. */
     public static boolean isTerminal(int descriptor) {
         try {
-            String open = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
-                    .toString();
+            String open =
+                    Files.readSymbolicLink(ProcessFiles.descriptor(descriptor)).toString();
             return open.startsWith("/dev/pts/") || open.startsWith("/dev/tty") || open.equals("/dev/console");
         } catch (IOException e) {
             // closed, or no /proc

@@ -1,9 +1,7 @@
 package org.scoutfs.common.system;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 
 /** The name of this host. */
 public final class HostName {
@@ -12,8 +10,7 @@ public final class HostName {
     /** As the kernel has it: no question to a name server. */
     public static String now() {
         try {
-            return NameText.decode(Files.readAllBytes(Path.of("/proc/sys/kernel/hostname")))
-                    .strip();
+            return ProcessFiles.host("sys/kernel/hostname");
         } catch (IOException e) {
             return "this host";
         }

@@ -16,7 +16,7 @@ public final class CallerAccess {
     private static final System.Logger LOG = System.getLogger(CallerAccess.class.getName());
     private static final int CAP_SYS_PTRACE = 19;
     private static final String YAMA_NOBODY = "3";
-    private static final Path YAMA = Path.of("/proc/sys/kernel/yama/ptrace_scope");
+    private static final Path YAMA = ProcessFiles.ROOT.resolve("sys/kernel/yama/ptrace_scope");
 
     private final AtomicBoolean refusedOnce = new AtomicBoolean();
 

@@ -20,7 +20,7 @@ import org.scoutfs.libc.OpenFlags;
  */
 public final class LiveFlags implements AccessTimes, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LiveFlags.class.getName());
-    private static final String TABLE = "/proc/thread-self/mountinfo";
+    private static final String TABLE = MountTable.MOUNTINFO.toString();
 
     /** Some changes of a file system as a whole are not announced. */
     private static final long POLL_SECONDS = 5;

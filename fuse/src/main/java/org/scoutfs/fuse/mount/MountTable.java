@@ -59,8 +59,7 @@ public final class MountTable {
     }
 
     private static final int MINOR_BITS = 20;
-    /** A thread may have left the mount namespace of the others. */
-    private static final Path MOUNTINFO = Path.of("/proc/thread-self/mountinfo");
+    static final Path MOUNTINFO = ProcessFiles.path(ProcessFiles.THREAD, "mountinfo");
 
     private final List<Entry> entries;
 

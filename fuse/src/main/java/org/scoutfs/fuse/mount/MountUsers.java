@@ -20,7 +20,6 @@ import org.scoutfs.libc.ProcessFiles;
  * can be told of mounts whose daemon is dead or hangs, and of those that were unmounted lazily.
  */
 public final class MountUsers {
-    private static final Path PROC = Path.of("/proc");
     private static final int MAX_NAMED = 5;
 
     /** What a process has of it. */
@@ -69,7 +68,7 @@ public final class MountUsers {
         }
         Set<String> namespaces = new HashSet<>();
         namespaces.add(ProcessFiles.namespace(ProcessFiles.PROC.ownThread(), "mnt"));
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(ProcessFiles.ROOT, "[0-9]*")) {
             for (Path process : processes) {
                 long pid = Long.parseLong(process.getFileName().toString());
                 Use use = use(pid, device, namespaces);

@@ -61,7 +61,7 @@ final class ProcessDescriptors implements CallerDescriptors {
         if (shown.ino == NOT_SHOWN) {
             throw new FsException(
                     Errno.EOPNOTSUPP,
-                    "/proc/" + tid + "/fdinfo/" + descriptor
+                    ProcessFiles.path(tid, "fdinfo/" + descriptor)
                             + " does not tell the inode, which needs Linux 5.14 or newer");
         }
         MountTable.Entry place = place(shown.mountId);

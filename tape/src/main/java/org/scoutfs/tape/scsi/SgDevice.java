@@ -20,6 +20,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.Descriptors;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.libc.ShownText;
 
 /**
@@ -70,7 +71,7 @@ public final class SgDevice implements ScsiDevice {
         SgDevice device = new SgDevice(name, openNode(path, O_RDWR | O_EXCL));
         try {
             // Checked again, because a request written to any other kind of file would be stored in it.
-            requireSg(Path.of("/proc/self/fd/" + device.fd), name);
+            requireSg(ProcessFiles.descriptor(device.fd), name);
             device.prepare();
             return device;
         } catch (FsException | IOException | RuntimeException e) {

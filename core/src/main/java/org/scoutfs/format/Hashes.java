@@ -14,11 +14,6 @@ public final class Hashes {
     private static final long FNV64_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV64_PRIME = 0x100000001b3L;
 
-    /** Powers of the primes: hashing n zero bytes multiplies by the nth power. A key ends in five. */
-    private static final int FNV32_PRIME_5 = pow(FNV32_PRIME, 5);
-
-    private static final long FNV64_PRIME_5 = pow(FNV64_PRIME, 5);
-
     private Hashes() {}
 
     /** Raw CRC-32C of {@code len} bytes at {@code off}: initial register all ones, no final inversion. */
@@ -58,19 +53,15 @@ public final class Hashes {
 
     /** FNV-1a, 32 bits, of all of {@code bytes}. */
     public static int fnv1a32(byte[] bytes) {
-        int h = FNV32_OFFSET;
-        for (byte b : bytes) {
-            h = (h ^ (b & 0xff)) * FNV32_PRIME;
-        }
-        return h;
+        return fnv1a32(MemorySegment.ofArray(bytes), 0, bytes.length);
     }
 
     /** FNV-1a, 32 bits, of the 32 stored bytes of {@code key}. Allocates nothing. */
     public static int fnv1a32(Key key) {
-        int h = fnv1a32(FNV32_OFFSET, key.first(), 8);
-        h = fnv1a32(h, key.second(), 8);
-        h = fnv1a32(h, key.third(), 8);
-        return fnv1a32(h, key.lastWord(), 3) * FNV32_PRIME_5;
+        int h = fnv1a32(FNV32_OFFSET, key.first());
+        h = fnv1a32(h, key.second());
+        h = fnv1a32(h, key.third());
+        return fnv1a32(h, key.lastWord());
     }
 
     /** FNV-1a, 64 bits, of {@code len} bytes at {@code off}. */
@@ -84,19 +75,15 @@ public final class Hashes {
 
     /** FNV-1a, 64 bits, of all of {@code bytes}. */
     public static long fnv1a64(byte[] bytes) {
-        long h = FNV64_OFFSET;
-        for (byte b : bytes) {
-            h = (h ^ (b & 0xff)) * FNV64_PRIME;
-        }
-        return h;
+        return fnv1a64(MemorySegment.ofArray(bytes), 0, bytes.length);
     }
 
     /** FNV-1a, 64 bits, of the 32 stored bytes of {@code key}. Allocates nothing. */
     public static long fnv1a64(Key key) {
-        long h = fnv1a64(FNV64_OFFSET, key.first(), 8);
-        h = fnv1a64(h, key.second(), 8);
-        h = fnv1a64(h, key.third(), 8);
-        return fnv1a64(h, key.lastWord(), 3) * FNV64_PRIME_5;
+        long h = fnv1a64(FNV64_OFFSET, key.first());
+        h = fnv1a64(h, key.second());
+        h = fnv1a64(h, key.third());
+        return fnv1a64(h, key.lastWord());
     }
 
     /** Home bucket of {@code key} in a leaf's hash table, 0..1511. */
@@ -154,31 +141,19 @@ public final class Hashes {
         return print;
     }
 
-    private static int fnv1a32(int hash, long bytes, int count) {
+    private static int fnv1a32(int hash, long bytes) {
         int h = hash;
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < Long.BYTES; i++) {
             h = (h ^ ((int) (bytes >>> (8 * i)) & 0xff)) * FNV32_PRIME;
         }
         return h;
     }
 
-    private static long fnv1a64(long hash, long bytes, int count) {
+    private static long fnv1a64(long hash, long bytes) {
         long h = hash;
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < Long.BYTES; i++) {
             h = (h ^ ((bytes >>> (8 * i)) & 0xff)) * FNV64_PRIME;
         }
         return h;
-    }
-
-    private static int pow(int base, int exponent) {
-        return (int) pow((long) base, exponent);
-    }
-
-    private static long pow(long base, int exponent) {
-        long result = 1;
-        for (int i = 0; i < exponent; i++) {
-            result *= base;
-        }
-        return result;
     }
 }

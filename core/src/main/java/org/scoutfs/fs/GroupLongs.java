@@ -1,9 +1,11 @@
 package org.scoutfs.fs;
 
+import java.util.Arrays;
+
 /**
  * The values of one group of {@link InodeLongs}, by the index of the inode in its group.
  *
- * <p>A group begins as a hash table. Files that were made or listed together have the same few values, so a crowded
+ * <p>A group begins as a sorted table. Files that were made or listed together have the same few values, so a crowded
  * group gets one byte for each inode, a code for one of its common values. The table then keeps only the values for
  * which no code was free. An inode has a code or is in the table, never both.
  */
@@ -28,7 +30,7 @@ final class GroupLongs {
 
     private int coded;
 
-    /** Open addressing. A key is an index plus one; 0 is an empty place. */
+    /** The indexes of the table, of which the first {@link #used} count. */
     private char[] keys = new char[4];
 
     private long[] values = new long[4];
@@ -43,8 +45,8 @@ final class GroupLongs {
         if (coded > 0 && codes[index] != 0) {
             return common[codes[index] - 1];
         }
-        int at = place(key(index));
-        return keys[at] == 0 ? 0 : values[at];
+        int at = Arrays.binarySearch(keys, 0, used, (char) index);
+        return at < 0 ? 0 : values[at];
     }
 
     /** 0 takes it away. */
@@ -58,9 +60,9 @@ final class GroupLongs {
             coded--;
         }
         if (value == 0 || putCode(index, value)) {
-            removeFromTable(key(index));
+            removeFromTable((char) index);
         } else {
-            putIntoTable(key(index), value);
+            putIntoTable((char) index, value);
         }
     }
 
@@ -73,10 +75,8 @@ final class GroupLongs {
                 inos[n++] = firstIno + index;
             }
         }
-        for (char key : keys) {
-            if (key != 0) {
-                inos[n++] = firstIno + key - 1;
-            }
+        for (int i = 0; i < used; i++) {
+            inos[n++] = firstIno + keys[i];
         }
         return inos;
     }
@@ -85,7 +85,13 @@ final class GroupLongs {
         codes = new byte[INODES];
         common = new long[CODES];
         uses = new char[CODES];
-        refill(4);
+        for (int i = used - 1; i >= 0; i--) {
+            if (putCode(keys[i], values[i])) {
+                move(i + 1, i);
+            }
+        }
+        keys = Arrays.copyOf(keys, Math.max(4, used));
+        values = Arrays.copyOf(values, keys.length);
     }
 
     /** @return false: the value has no code, and none is free */
@@ -110,68 +116,31 @@ final class GroupLongs {
         return true;
     }
 
-    private static char key(int index) {
-        return (char) (index + 1);
-    }
-
-    /** Neighbours are spread: in one long row each removal would have to look at all behind it. */
-    private static int home(char key) {
-        return key * 0x9e3779b1 >>> 16;
-    }
-
-    /** Where it is, or else would be. */
-    private int place(char key) {
-        int mask = keys.length - 1;
-        int at = home(key) & mask;
-        while (keys[at] != 0 && keys[at] != key) {
-            at = (at + 1) & mask;
-        }
-        return at;
-    }
-
     private void putIntoTable(char key, long value) {
-        int at = place(key);
-        if (keys[at] == 0) {
-            if ((used + 1) * 4 > keys.length * 3) {
-                refill(keys.length * 2);
-                at = place(key);
+        int at = Arrays.binarySearch(keys, 0, used, key);
+        if (at < 0) {
+            at = ~at;
+            if (used == keys.length) {
+                keys = Arrays.copyOf(keys, 2 * used);
+                values = Arrays.copyOf(values, 2 * used);
             }
-            used++;
+            move(at, at + 1);
         }
         keys[at] = key;
         values[at] = value;
     }
 
     private void removeFromTable(char key) {
-        int gap = place(key);
-        if (keys[gap] == 0) {
-            return;
+        int at = Arrays.binarySearch(keys, 0, used, key);
+        if (at >= 0) {
+            move(at + 1, at);
         }
-        // Close the gap, so that a search never stops before what it looks for.
-        int mask = keys.length - 1;
-        for (int next = (gap + 1) & mask; keys[next] != 0; next = (next + 1) & mask) {
-            int home = home(keys[next]) & mask;
-            if (((next - home) & mask) >= ((next - gap) & mask)) {
-                keys[gap] = keys[next];
-                values[gap] = values[next];
-                gap = next;
-            }
-        }
-        keys[gap] = 0;
-        used--;
     }
 
-    /** Begins a table with so many places, and moves what the old one has to codes or there. */
-    private void refill(int places) {
-        char[] oldKeys = keys;
-        long[] oldValues = values;
-        keys = new char[places];
-        values = new long[places];
-        used = 0;
-        for (int i = 0; i < oldKeys.length; i++) {
-            if (oldKeys[i] != 0 && !putCode(oldKeys[i] - 1, oldValues[i])) {
-                putIntoTable(oldKeys[i], oldValues[i]);
-            }
-        }
+    /** Moves the end of the table. */
+    private void move(int from, int to) {
+        System.arraycopy(keys, from, keys, to, used - from);
+        System.arraycopy(values, from, values, to, used - from);
+        used += to - from;
     }
 }

@@ -325,7 +325,7 @@ public final class FakeVolume implements Volume {
     }
 
     @Override
-    public Set<Long> stageSmall(List<StagedFile> files) throws FsException {
+    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
         Set<Long> done = new TreeSet<>();
         for (StagedFile staged : files) {
             try (VolumeFile file = open(staged.ino(), Access.WRITE)) {
@@ -338,6 +338,8 @@ public final class FakeVolume implements Volume {
                 checkAlive();
             }
         }
+        indexes()
+                .change(marks.stream().filter(mark -> done.contains(mark.ino())).toList(), (_, _) -> {});
         return done;
     }
 

@@ -27,8 +27,6 @@ public enum BulkOrder {
     FILE_FACTS(7),
     /** Takes {@link AttributeChange}s. The answer is an {@link Outcome} for each. */
     CHANGE_ATTRIBUTES(8),
-    /** Takes {@link StagedFile}s. The answer is an {@link Outcome} for each. */
-    STAGE_FILES(11),
     /** Who waits for the inodes of a {@link FileRequest}. The answer is for {@link Recalls#readPrograms}. */
     WAITING_PROGRAMS(12),
     /** The {@link Recalls#offlineSiblings} of the inodes of a {@link FileRequest}. */
@@ -53,6 +51,8 @@ public enum BulkOrder {
     REPLACE_RECORDS(25),
     /** Takes {@link NewRecord}s. The answer is an {@link Outcome} for each. */
     RECORD_COPIES(26),
+    /** Takes {@link StagedFile}s with their marks. The answer is an {@link Outcome} for each file. */
+    STAGE_AND_MARK(27),
     /** The {@link FileFacts} of a user's files. It takes a {@link UserRequest}, as do the next five. */
     USER_FACTS(14),
     REQUEST_STAGE(15),
@@ -89,7 +89,7 @@ public enum BulkOrder {
             case SET_TREE_ATTRIBUTES -> true;
             case WRITE, REMOVE -> true;
             case REPLACE_RECORDS, RECORD_COPIES, CHANGE_ATTRIBUTES -> true;
-            case RELEASE_FILES, STAGE_FILES -> true;
+            case RELEASE_FILES, STAGE_AND_MARK -> true;
             case REQUEST_STAGE, REQUEST_RELEASE, CANCEL, PIN, UNPIN -> true;
             default -> false;
         };
@@ -167,7 +167,7 @@ public enum BulkOrder {
         return switch (this) {
             case WRITE -> new TreeWriter(vfs, who, names).run(dir, in, out) * Outcome.BYTES;
             case VERIFY -> new TreeVerifier(vfs, who, names).run(dir, in, out) * Outcome.BYTES;
-            case STAGE_FILES -> new Recalls(vfs, who).stage(in, out);
+            case STAGE_AND_MARK -> new Recalls(vfs, who).stageAndMark(in, out);
             case WAITING_PROGRAMS -> new Recalls(vfs, who).waitingPrograms(in, out);
             case OFFLINE_SIBLINGS -> new Recalls(vfs, who).offlineSiblings(in, out);
             case READ_TIMES -> new Recalls(vfs, who).writeReadTimes(out);

@@ -135,6 +135,11 @@ public record FileFacts(
         return new FileFacts(stat, version, metaSeq, ctime, more, links);
     }
 
+    /** Returns these facts as they will be when all offline blocks are staged. */
+    public FileFacts staged() {
+        return new FileFacts(stat.staged(), version, metaSeq, ctime, attributes, links);
+    }
+
     /** Its places in one index. */
     public List<IndexMark> marks(IndexMark.Kind kind) {
         return attributes.keySet().stream()

@@ -115,6 +115,11 @@ public record FileStat(
                 mode, uid, gid, rdev, atime, mtime, nlink, size, ino, onlineBlocks - offline, offline, project);
     }
 
+    FileStat staged() {
+        return new FileStat(
+                mode, uid, gid, rdev, atime, mtime, nlink, size, ino, onlineBlocks + offlineBlocks, 0, project);
+    }
+
     public int type() {
         return mode & Modes.S_IFMT;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -46,13 +47,24 @@ public final class Recalls {
         this.who = who;
     }
 
+    /** Stages files, and changes the marks of those that it has staged. Returns the outcome for each file. */
+    public int[] stage(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
+        Map<Long, List<AttributeChange>> byFile = marks.stream().collect(Collectors.groupingBy(AttributeChange::ino));
+        int[] outcomes = new int[files.size()];
+        for (int i = 0; i < outcomes.length; i++) {
+            Batch.stopIfKilled();
+            outcomes[i] = stage(files.get(i), byFile.getOrDefault(files.get(i).ino(), List.of()));
+        }
+        return outcomes;
+    }
+
     /**
      * Stages a file if it is wholly offline at the version of the contents.
      *
      * @return {@link Outcome#DONE}, {@link Outcome#DIFFERENT} if it is not or some of it still is offline, or a negated
      *     errno
      */
-    public int stage(StagedFile file) {
+    private int stage(StagedFile file, List<AttributeChange> marks) {
         try {
             return inodes.with(file.ino(), found -> {
                 if (!Modes.isRegular(found.mode())
@@ -60,21 +72,15 @@ public final class Recalls {
                     return Outcome.DIFFERENT;
                 }
                 write(file);
-                return vfs.getattr(file.ino()).offlineBlocks() == 0 ? Outcome.DONE : Outcome.DIFFERENT;
+                if (vfs.getattr(file.ino()).offlineBlocks() != 0) {
+                    return Outcome.DIFFERENT;
+                }
+                inodes.tryMarks(marks);
+                return Outcome.DONE;
             });
         } catch (FsException e) {
             return -e.errno().number();
         }
-    }
-
-    /** Stages files, and returns the outcome for each. */
-    public int[] stage(List<StagedFile> files) throws FsException {
-        int[] outcomes = new int[files.size()];
-        for (int i = 0; i < outcomes.length; i++) {
-            Batch.stopIfKilled();
-            outcomes[i] = stage(files.get(i));
-        }
-        return outcomes;
     }
 
     private void write(StagedFile file) throws FsException {
@@ -111,13 +117,18 @@ public final class Recalls {
     }
 
     /** @return bytes of the answer, an {@link Outcome} for each */
-    int stage(MemorySegment in, MemorySegment out) throws FsException {
-        List<StagedFile> files = StagedFile.read(in);
+    int stageAndMark(MemorySegment in, MemorySegment out) throws FsException {
+        long bytes = in.byteSize() < Long.BYTES ? -1 : Le.u64(in, 0);
+        if (bytes < 0 || bytes > in.byteSize() - Long.BYTES) {
+            throw new FsException(Errno.EINVAL, "a list of marks is cut off");
+        }
+        List<AttributeChange> marks = AttributeChange.decode(in.asSlice(Long.BYTES, bytes));
+        List<StagedFile> files = StagedFile.read(in.asSlice(Long.BYTES + bytes));
         if ((long) files.size() * Outcome.BYTES > out.byteSize()) {
             throw new FsException(Errno.EINVAL);
         }
         int used = 0;
-        for (int outcome : stage(files)) {
+        for (int outcome : stage(files, marks)) {
             Le.put32(out, used, outcome);
             used += Outcome.BYTES;
         }

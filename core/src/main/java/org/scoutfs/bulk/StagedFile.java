@@ -31,12 +31,16 @@ public record StagedFile(long ino, long version, MemorySegment contents) {
                 && isWhollyOffline(size, onlineBlocks, offlineBlocks);
     }
 
-    /** As bytes that live as long as an arena. */
-    public static MemorySegment write(List<StagedFile> files, Arena arena) {
-        MemorySegment to = arena.allocate(files.stream()
-                .mapToLong(file -> HEADER + file.contents.byteSize())
-                .sum());
-        long at = 0;
+    /** Encodes {@link BulkOrder#STAGE_AND_MARK}: the length of the marks u64, the marks, and the files. */
+    public static MemorySegment write(List<StagedFile> files, List<AttributeChange> marks, Arena arena) {
+        byte[] encoded = AttributeChange.encode(marks);
+        long at = Long.BYTES + encoded.length;
+        MemorySegment to = arena.allocate(at
+                + files.stream()
+                        .mapToLong(file -> HEADER + file.contents.byteSize())
+                        .sum());
+        Le.put64(to, 0, encoded.length);
+        Le.putBytes(to, Long.BYTES, encoded);
         for (StagedFile file : files) {
             long length = file.contents.byteSize();
             Le.put64(to, at, file.ino);

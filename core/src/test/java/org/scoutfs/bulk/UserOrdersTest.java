@@ -2,7 +2,9 @@ package org.scoutfs.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.fs.FsErrors.assertFails;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +19,10 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.IndexMark.Kind;
+import org.scoutfs.format.Le;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.fs.AttributeChanges;
+import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
@@ -132,6 +136,38 @@ class UserOrdersTest {
             FileFacts polled = UserAnswer.facts(
                     request.run(BulkOrder.USER_FACTS, vfs, ALICE, TOP).entries().getFirst());
             assertThat(polled.attributes()).containsOnlyKeys(mark, FailureMark.NAME);
+        });
+    }
+
+    @Test
+    void aRequestEndsOnlyWithTheContentsOfItsFile() throws Exception {
+        cluster.simulation.run(() -> {
+            long right = offline(file(TOP, "right", ALICE, 0644));
+            long wrong = offline(file(TOP, "wrong", ALICE, 0644));
+            run(BulkOrder.REQUEST_STAGE, ALICE, "right", "wrong");
+            IndexMark mark = facts(right).marks(Kind.STAGE).getFirst();
+            MemorySegment contents = MemorySegment.ofArray(new byte[BLOCK]);
+            MemorySegment in = StagedFile.write(
+                    List.of(
+                            new StagedFile(wrong, facts(wrong).version() + 1, contents),
+                            new StagedFile(right, facts(right).version(), contents)),
+                    List.of(AttributeChange.remove(right, mark), AttributeChange.remove(wrong, mark)),
+                    Arena.ofAuto());
+            MemorySegment out = MemorySegment.ofArray(new byte[2 * Outcome.BYTES]);
+            for (long bytes : new long[] {0, 7, 20, in.byteSize() - 1}) {
+                assertFails(
+                        Errno.EINVAL, () -> BulkOrder.STAGE_AND_MARK.run(vfs, ROOT, TOP, in.asSlice(0, bytes), out));
+            }
+
+            Attributes before = vfs.getattr(right);
+            BulkOrder.STAGE_AND_MARK.run(vfs, ROOT, TOP, in, out);
+
+            assertThat(List.of(Le.i32(out, 0), Le.i32(out, Outcome.BYTES)))
+                    .containsExactly(Outcome.DIFFERENT, Outcome.DONE);
+            assertThat(facts(right).stat().offlineBlocks()).isZero();
+            assertThat(facts(right).marks(Kind.STAGE)).isEmpty();
+            assertThat(FileFacts.of(vfs, before, false)).isEqualTo(facts(right));
+            assertThat(facts(wrong).marks(Kind.STAGE)).containsExactly(mark);
         });
     }
 

@@ -19,6 +19,7 @@ import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.FileRun;
+import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.UnloadedException;
@@ -203,6 +204,7 @@ public final class BulkStage implements AutoCloseable {
                     + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
         }
         for (OfflineFile file : offline) {
+            boolean _ = staging.marks.forget(file.ino());
             Named one = Objects.requireNonNull(named.get(file.ino()));
             if (!handleResult(one, Objects.requireNonNull(results.get(file.ino())))) {
                 named.remove(file.ino());
@@ -234,10 +236,16 @@ public final class BulkStage implements AutoCloseable {
     }
 
     private List<OfflineFile> plan(List<Long> inos, VolumeIndexes.Failed unreadable) throws FsException {
-        return staging.files().facts(inos, unreadable).stream()
-                .filter(OfflineFile::isOffline)
-                .map(staging::offline)
-                .toList();
+        List<OfflineFile> offline = new ArrayList<>();
+        for (RuledFile file : staging.files().book().find(inos, unreadable).inodes()) {
+            if (OfflineFile.isOffline(file.facts())) {
+                offline.add(staging.offline(file.facts()));
+                if (offline.getLast().simple()) {
+                    staging.marks.plan(file);
+                }
+            }
+        }
+        return offline;
     }
 
     /**

@@ -20,6 +20,8 @@ import org.scoutfs.archive.movers.Job;
 import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.AgentTroubles;
+import org.scoutfs.archive.rules.RuleBook;
+import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.bulk.FileFacts;
@@ -90,7 +92,7 @@ public final class RequestedRecalls {
     private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inQueue = new AtomicInteger();
     private final RecallQueue.Listener listener = new Results();
-    /** The results of the files whose requests have to be ended by {@code endNanos}. */
+    /** The results of the files whose requests have to be ended with a call of their own, by {@code endNanos}. */
     private final List<Ended> unended = new ArrayList<>();
 
     private long endNanos;
@@ -320,7 +322,9 @@ public final class RequestedRecalls {
         int uid = (int) user.uid;
         List<OfflineFile> files = new ArrayList<>();
         VolumeIndexes.Failed unreadable = (ino, why) -> ended.add(new Ended(ino, uid, new RecallResult.Later(why)));
-        for (FileFacts facts : staging.files().facts(List.copyOf(due.keySet()), unreadable)) {
+        RuleBook book = staging.files().book();
+        for (RuledFile ruled : book.find(List.copyOf(due.keySet()), unreadable).inodes()) {
+            FileFacts facts = ruled.facts();
             if (facts.marks(IndexMark.Kind.STAGE).isEmpty()) {
                 continue;
             }
@@ -328,6 +332,9 @@ public final class RequestedRecalls {
             given.put(facts.ino(), Objects.requireNonNull(due.remove(facts.ino())));
             if (OfflineFile.isOffline(facts)) {
                 files.add(staging.offline(facts));
+                if (files.getLast().simple() && !draining) {
+                    staging.marks.plan(ruled);
+                }
             } else {
                 ended.add(new Ended(facts.ino(), uid, new RecallResult.Staged()));
             }
@@ -341,12 +348,17 @@ public final class RequestedRecalls {
 
     private void takeResults() {
         for (Ended next = ended.poll(); next != null; next = ended.poll()) {
-            if (!canWait(next)) {
-                endNanos = clock.nanoTime();
-            } else if (unended.isEmpty()) {
-                endNanos = clock.nanoTime() + END_NANOS;
+            if (staging.marks.forget(next.ino)) {
+                indexIsStale = true;
+                given.remove(next.ino);
+            } else {
+                if (!canWait(next)) {
+                    endNanos = clock.nanoTime();
+                } else if (unended.isEmpty()) {
+                    endNanos = clock.nanoTime() + END_NANOS;
+                }
+                unended.add(next);
             }
-            unended.add(next);
         }
     }
 

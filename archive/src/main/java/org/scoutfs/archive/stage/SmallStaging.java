@@ -192,7 +192,7 @@ public final class SmallStaging {
             return Set.of();
         }
         long seconds = staging.clock.wallTime().seconds();
-        Set<Long> done = staging.volume.stageSmall(files);
+        Set<Long> done = staging.marks.stage(files, seconds);
         for (StagedFile file : files) {
             if (done.contains(file.ino())) {
                 staging.stores().recordUse(file.ino(), seconds);

@@ -41,6 +41,7 @@ public final class Staging {
     final StageSpace space;
     final SmallStaging small;
     final LoadRequests loadRequests;
+    final PlannedMarks marks;
     final LostFiles lost;
     final CopyAccess access;
 
@@ -68,6 +69,7 @@ public final class Staging {
         this.sources = new Sources(context, acceptsOlder);
         this.space = new StageSpace(volume, clock, context.pressure());
         this.loadRequests = new LoadRequests(clock);
+        this.marks = new PlannedMarks(context);
         this.onlineReads = new OnlineReads(volume);
         this.access = CopyAccess.RECALL;
         this.small = new SmallStaging(this);
@@ -92,6 +94,7 @@ public final class Staging {
         this.sources = others.sources;
         this.space = others.space;
         this.loadRequests = others.loadRequests;
+        this.marks = others.marks;
         this.lost = others.lost;
         this.onlineReads = others.onlineReads;
         this.access = access;

@@ -267,8 +267,8 @@ public final class EmbeddedVolume implements Volume {
     }
 
     @Override
-    public Set<Long> stageSmall(List<StagedFile> files) throws FsException {
-        int[] outcomes = new Recalls(vfs, CALLER).stage(files);
+    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException {
+        int[] outcomes = new Recalls(vfs, CALLER).stage(files, marks);
         Set<Long> done = new HashSet<>();
         for (int i = 0; i < outcomes.length; i++) {
             if (outcomes[i] == Outcome.DONE) {

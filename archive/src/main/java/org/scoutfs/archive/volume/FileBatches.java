@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.NewRecord;
@@ -104,8 +105,8 @@ final class FileBatches {
                 BulkOrder.RELEASE_FILES, files, FileRequest.Item::ino, new FileRequest(new byte[0], files)::write);
     }
 
-    Set<Long> stage(List<StagedFile> files) {
-        return change(BulkOrder.STAGE_FILES, files, StagedFile::ino, arena -> StagedFile.write(files, arena));
+    Set<Long> stage(List<StagedFile> files, List<AttributeChange> marks) {
+        return change(BulkOrder.STAGE_AND_MARK, files, StagedFile::ino, arena -> StagedFile.write(files, marks, arena));
     }
 
     /** Sends a call that answers with an {@link Outcome} for each file, and returns the files that it has changed. */

@@ -325,8 +325,8 @@ public final class MountedVolume implements Volume {
     }
 
     @Override
-    public Set<Long> stageSmall(List<StagedFile> files) {
-        return batches.stage(files);
+    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) {
+        return batches.stage(files, marks);
     }
 
     @Override

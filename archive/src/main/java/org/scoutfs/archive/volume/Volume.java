@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ProcessIdentity;
+import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
@@ -179,11 +180,11 @@ public interface Volume extends AutoCloseable {
 
     /**
      * Stages many small files at once, each only if it is still completely offline and has the data version of the
-     * given contents.
+     * given contents. The marks of each change after its contents, and a mark that fails is not reported.
      *
      * @return the files that were staged; the caller uses {@link #open} for the others, which reports what is wrong
      */
-    Set<Long> stageSmall(List<StagedFile> files) throws FsException;
+    Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException;
 
     /** Returns completely offline files in the directory of a file, first those that a listing has after it. */
     List<Long> offlineSiblings(long ino, int limit) throws FsException;

@@ -43,7 +43,7 @@ final class WatchedVolume {
             "punch",
             "failWaiting",
             "refuseWaiting",
-            "stageSmall",
+            "stageAndMark",
             "replaceRecords",
             "recordCopies",
             "releaseFiles",
@@ -116,13 +116,16 @@ final class WatchedVolume {
                         }
                         if (object instanceof VolumeFile && (name.equals("stage") || name.equals("punch"))) {
                             world.staged.put(ino, (Long) arguments[0]);
-                        } else if (name.equals("stageSmall")) {
+                        } else if (name.equals("stageAndMark")) {
                             ((List<?>) arguments[0])
                                     .stream()
                                             .map(StagedFile.class::cast)
                                             .forEach(file -> world.staged.put(file.ino(), file.version()));
                         }
                         Object result = invoke(object, method, arguments);
+                        if (name.equals("stageAndMark")) {
+                            checkMarks((List<?>) arguments[1], (Set<?>) result);
+                        }
                         if (record != null && (Boolean) result) {
                             noteRecord(record.name(), record.value());
                         }
@@ -183,6 +186,15 @@ final class WatchedVolume {
             }
         }
         return done;
+    }
+
+    private void checkMarks(List<?> marks, Set<?> staged) throws FsException {
+        for (AttributeChange mark :
+                marks.stream().map(AttributeChange.class::cast).toList()) {
+            if (staged.contains(mark.ino())) {
+                check(mark);
+            }
+        }
     }
 
     private Set<Long> releaseFiles(Volume volume, List<?> items) throws Exception {
@@ -293,6 +305,7 @@ final class WatchedVolume {
         Map<SimulatedStore, String> unsound = new LinkedHashMap<>();
         boolean cold = false;
         for (SimulatedStore store : world.stores) {
+
             ArchiveRecord record = ArchiveRecord.of(ino, file, store.direct());
             if (record == null || record.version() != version) {
                 unsound.put(store, "has the record " + record);

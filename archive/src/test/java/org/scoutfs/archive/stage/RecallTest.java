@@ -124,12 +124,14 @@ class RecallTest {
             MemorySegment wrong = MemorySegment.ofArray(new byte[100]);
             long version = f.facts(files.get(0)).version();
 
-            assertThat(f.volume.stageSmall(List.of(
-                            new StagedFile(files.get(0), version, wrong),
-                            new StagedFile(files.get(1), version + 1, wrong),
-                            new StagedFile(files.get(2), version, wrong.asSlice(1)),
-                            new StagedFile(Volume.ROOT, version, wrong),
-                            new StagedFile(12_345, version, wrong))))
+            assertThat(f.volume.stageAndMark(
+                            List.of(
+                                    new StagedFile(files.get(0), version, wrong),
+                                    new StagedFile(files.get(1), version + 1, wrong),
+                                    new StagedFile(files.get(2), version, wrong.asSlice(1)),
+                                    new StagedFile(Volume.ROOT, version, wrong),
+                                    new StagedFile(12_345, version, wrong)),
+                            List.of()))
                     .isEmpty();
 
             assertThat(f.online(files)).containsExactly(files.get(0));

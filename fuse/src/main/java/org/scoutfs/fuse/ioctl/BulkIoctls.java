@@ -20,7 +20,7 @@ final class BulkIoctls {
         return order != null
                 && order.changes()
                 && order != BulkOrder.RELEASE_FILES
-                && order != BulkOrder.STAGE_FILES
+                && order != BulkOrder.STAGE_AND_MARK
                 && !order.commits();
     }
 

@@ -97,7 +97,7 @@ class IoctlRightsTest {
     @EnumSource
     void bulkOrderNeedsWhatTheTableSays(BulkOrder order) throws Exception {
         String way = switch (order) {
-            case STAGE_FILES, WAITING_PROGRAMS, OFFLINE_SIBLINGS, READ_TIMES -> "inode numbers";
+            case STAGE_AND_MARK, WAITING_PROGRAMS, OFFLINE_SIBLINGS, READ_TIMES -> "inode numbers";
             case GET_TREE_ATTRIBUTES, SET_TREE_ATTRIBUTES -> "names";
             case QUOTA_REPORT -> "quota owner";
             case WRITE, VERIFY, SURVEY, READ, REMOVE, SYNC, SYNC_ALL -> "names";
@@ -113,6 +113,8 @@ class IoctlRightsTest {
         MemorySegment argument = MemorySegment.ofArray(new byte[IoctlCommand.BULK.structureBytes()]);
         if (way.equals("users")) {
             Le.put64(argument, 8, UserRequest.list(0, List.of()).encode().length);
+        } else if (order == BulkOrder.STAGE_AND_MARK) {
+            Le.put64(argument, 8, Long.BYTES);
         }
         Le.put64(argument, 24, 1 << 20);
         Le.put32(argument, 32, order.number());

@@ -34,7 +34,7 @@ public record StagedFile(long ino, long version, MemorySegment contents) {
     /** Encodes {@link BulkOrder#STAGE_AND_MARK}: the length of the marks u64, the marks, and the files. */
     public static MemorySegment write(List<StagedFile> files, List<AttributeChange> marks, Arena arena) {
         byte[] encoded = AttributeChange.encode(marks);
-        long at = Long.BYTES + encoded.length;
+        long at = (long) Long.BYTES + encoded.length;
         MemorySegment to = arena.allocate(at
                 + files.stream()
                         .mapToLong(file -> HEADER + file.contents.byteSize())

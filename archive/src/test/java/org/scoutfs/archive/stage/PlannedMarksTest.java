@@ -31,7 +31,6 @@ class PlannedMarksTest {
     private @Nullable FileFacts afterCall;
 
     private interface Call {
-        @Nullable
         Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) throws FsException;
     }
 
@@ -91,16 +90,6 @@ class PlannedMarksTest {
         });
     }
 
-    @Test
-    void requestsEndInTheSameRoundOnTheMountOfAnEarlierRelease() throws Exception {
-        f.run(() -> {
-            List<Long> files = requested(3);
-            agent((_, _) -> null).round();
-            assertThat(f.online(files)).isEqualTo(files);
-            assertThat(f.queued()).isEmpty();
-        });
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theNextPassRepeatsWhatACrashOfTheDaemonHasLost(boolean contentsSurvive) throws Exception {
@@ -131,7 +120,9 @@ class PlannedMarksTest {
     void aSinglePassDoesNotRelyOnALaterOne() throws Exception {
         f.run(() -> {
             List<Long> inos = requested(3);
-            assertThat(agent((_, _) -> Set.copyOf(inos)).drain()).isTrue();
+            Call losesWhatHasMarks =
+                    (files, marks) -> marks.isEmpty() ? f.volume.stageAndMark(files, marks) : Set.copyOf(inos);
+            assertThat(agent(losesWhatHasMarks).drain()).isTrue();
             assertThat(f.online(inos)).isEqualTo(inos);
         });
     }

@@ -1,5 +1,6 @@
 package org.scoutfs.alloc;
 
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.block.BlockCache;
 import org.scoutfs.block.BlockWriter;
@@ -18,8 +19,8 @@ import org.scoutfs.format.AllocExtentRoot;
  * are called under a transaction hold; {@link #prepareCommit} and the roots belong to the committing thread while
  * nobody holds.
  *
- * <p>The monitor serialises all changes of the two trees. It is taken with inode locks held, and is held while tree
- * blocks are read and while the transaction's {@link ListAllocator} is called. {@link #availableBlocks},
+ * <p>The lock serialises all changes of the two trees. It is taken with inode locks held, and is held while tree blocks
+ * are read and while the transaction's {@link ListAllocator} is called. {@link #availableBlocks},
  * {@link #gainedBlocks}, {@link #isLow} and {@link #needsRefill} take no lock.
  */
 public final class DataAllocator {
@@ -29,11 +30,12 @@ public final class DataAllocator {
      */
     public static final long LARGE_BLOCKS = 2048;
 
+    private final ReentrantLock lock = new ReentrantLock();
     private final BlockCache cache;
     private final Counter allocated;
     private final Counter freedBlocks;
 
-    // Guarded by the monitor.
+    // Guarded by the lock.
     private @Nullable ExtentTree avail;
     private @Nullable ExtentTree freed;
     private long cachedStart;
@@ -44,11 +46,11 @@ public final class DataAllocator {
      */
     private long cachedInTree = -1;
 
-    /** In data_avail and the cached extent together. Written with the monitor held. */
+    /** In data_avail and the cached extent together. Written with the lock held. */
     private volatile long available;
     /** Of the open transaction. */
     private volatile boolean low;
-    /** Freed less taken in the open transaction. Written with the monitor held. */
+    /** Freed less taken in the open transaction. Written with the lock held. */
     private volatile long gained;
 
     public DataAllocator(BlockCache cache, Counters counters) {
@@ -65,20 +67,25 @@ public final class DataAllocator {
      * @param freedRoot data_freed as received
      * @param totalDataBlocks of the super block
      */
-    public synchronized void begin(
+    public void begin(
             ListAllocator alloc,
             BlockWriter writer,
             AllocExtentRoot availRoot,
             AllocExtentRoot freedRoot,
             long totalDataBlocks) {
-        Extent.Range range = Extent.Range.data(totalDataBlocks);
-        avail = new ExtentTree(cache, alloc, writer, availRoot, range);
-        freed = new ExtentTree(cache, alloc, writer, freedRoot, range);
-        cachedLen = 0;
-        cachedInTree = -1;
-        available = availRoot.totalLen();
-        low = availRoot.isLow();
-        gained = 0;
+        lock.lock();
+        try {
+            Extent.Range range = Extent.Range.data(totalDataBlocks);
+            avail = new ExtentTree(cache, alloc, writer, availRoot, range);
+            freed = new ExtentTree(cache, alloc, writer, freedRoot, range);
+            cachedLen = 0;
+            cachedInTree = -1;
+            available = availRoot.totalLen();
+            low = availRoot.isLow();
+            gained = 0;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -89,18 +96,23 @@ public final class DataAllocator {
      * @throws FsException ENOSPC when there are none and the server has none to give; ENOBUFS when there are none in
      *     this transaction: leave it, enter the next, repeat
      */
-    public synchronized Extent allocate(long count) throws FsException {
-        ExtentTree from = open(avail);
-        Extent taken = count < LARGE_BLOCKS ? null : allocateLarge(from, count);
-        if (taken == null) {
-            taken = cutCached(from, count);
+    public Extent allocate(long count) throws FsException {
+        lock.lock();
+        try {
+            ExtentTree from = open(avail);
+            Extent taken = count < LARGE_BLOCKS ? null : allocateLarge(from, count);
+            if (taken == null) {
+                taken = cutCached(from, count);
+            }
+            assert taken.len() > 0 && taken.len() <= count : taken + " is given for " + count + " data blocks";
+            available -= taken.len();
+            gained -= taken.len();
+            allocated.add(taken.len());
+            assert addsUp();
+            return taken;
+        } finally {
+            lock.unlock();
         }
-        assert taken.len() > 0 && taken.len() <= count : taken + " is given for " + count + " data blocks";
-        available -= taken.len();
-        gained -= taken.len();
-        allocated.add(taken.len());
-        assert addsUp();
-        return taken;
     }
 
     private @Nullable Extent allocateLarge(ExtentTree from, long count) throws FsException {
@@ -136,25 +148,35 @@ public final class DataAllocator {
     }
 
     /** Gives blocks up, for use after the commit. They need not have been taken in this transaction. */
-    public synchronized void free(long start, long len) throws FsException {
-        open(freed).insert(start, len);
-        gained += len;
-        freedBlocks.add(len);
+    public void free(long start, long len) throws FsException {
+        lock.lock();
+        try {
+            open(freed).insert(start, len);
+            gained += len;
+            freedBlocks.add(len);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
      * Leaves in data_avail what is left of the cached extent, and nothing else of it. Before each attempt to commit,
      * and before {@link #avail} is stored.
      */
-    public synchronized void prepareCommit() throws FsException {
-        if (cachedInTree >= 0) {
-            open(avail).remove(cachedInTree, cachedStart - cachedInTree);
-            cachedInTree = -1;
-        } else if (cachedLen > 0) {
-            open(avail).insert(cachedStart, cachedLen);
+    public void prepareCommit() throws FsException {
+        lock.lock();
+        try {
+            if (cachedInTree >= 0) {
+                open(avail).remove(cachedInTree, cachedStart - cachedInTree);
+                cachedInTree = -1;
+            } else if (cachedLen > 0) {
+                open(avail).insert(cachedStart, cachedLen);
+            }
+            cachedLen = 0;
+            assert addsUp();
+        } finally {
+            lock.unlock();
         }
-        cachedLen = 0;
-        assert addsUp();
     }
 
     /** For {@code assert}: returns true or fails. Each available block is in the tree or in the cached extent. */
@@ -168,16 +190,26 @@ public final class DataAllocator {
     }
 
     /** The data_avail root to commit. */
-    public synchronized AllocExtentRoot avail() throws FsException {
-        if (cachedLen > 0 || cachedInTree >= 0) {
-            throw new IllegalStateException("data_avail is not as the cached data extent was used");
+    public AllocExtentRoot avail() throws FsException {
+        lock.lock();
+        try {
+            if (cachedLen > 0 || cachedInTree >= 0) {
+                throw new IllegalStateException("data_avail is not as the cached data extent was used");
+            }
+            return open(avail).root();
+        } finally {
+            lock.unlock();
         }
-        return open(avail).root();
     }
 
     /** The data_freed root to commit. */
-    public synchronized AllocExtentRoot freed() throws FsException {
-        return open(freed).root();
+    public AllocExtentRoot freed() throws FsException {
+        lock.lock();
+        try {
+            return open(freed).root();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Blocks that can be taken in this transaction. */

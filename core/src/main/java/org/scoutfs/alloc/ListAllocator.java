@@ -2,6 +2,7 @@ package org.scoutfs.alloc;
 
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.block.Block;
 import org.scoutfs.block.BlockAllocator;
@@ -44,13 +45,14 @@ public final class ListAllocator implements BlockAllocator {
      */
     public record Remaining(int avail, int freedRoom) {}
 
+    private final ReentrantLock lock = new ReentrantLock();
     private final BlockCache cache;
     private final BlockWriter writer;
     private final int availFlags;
     private final int freedFlags;
     private final ListCounters counts;
 
-    // The lists and the held blocks are guarded by this object's monitor.
+    // The lists and the held blocks are guarded by the lock.
     private BlockReference availRef;
     private long availTotal;
     private int availFirst;
@@ -66,7 +68,7 @@ public final class ListAllocator implements BlockAllocator {
 
     /**
      * {@link Remaining} packed as avail &lt;&lt; 32 | freedRoom, so that samplers see both from one moment. Written
-     * with the monitor held; ordered writes are enough, since a sample is old by the time it is used anyway.
+     * with the lock held; ordered writes are enough, since a sample is old by the time it is used anyway.
      */
     private final AtomicLong levels = new AtomicLong();
 
@@ -103,9 +105,14 @@ public final class ListAllocator implements BlockAllocator {
      * <p>To be called before the first use, and only if nothing but the last super block, and readers of older ones,
      * may want what is freed.
      */
-    public synchronized ListAllocator reusingFreed(FreedLately freedLately) {
-        lately = freedLately;
-        return this;
+    public ListAllocator reusingFreed(FreedLately freedLately) {
+        lock.lock();
+        try {
+            lately = freedLately;
+            return this;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**
@@ -113,64 +120,89 @@ public final class ListAllocator implements BlockAllocator {
      * some.
      */
     @Override
-    public synchronized long allocate() throws FsException {
-        MemorySegment block = preparedAvail().data();
-        if (availFirst == own) {
-            throw new FsException(Errno.ENOSPC, "the transaction's metadata block list is used up");
+    public long allocate() throws FsException {
+        lock.lock();
+        try {
+            MemorySegment block = preparedAvail().data();
+            if (availFirst == own) {
+                throw new FsException(Errno.ENOSPC, "the transaction's metadata block list is used up");
+            }
+            long blkno = ListBlocks.get(block, 0);
+            check(blkno);
+            ListBlocks.removeFront(block, 1);
+            availFirst--;
+            availTotal--;
+            sample();
+            counts.allocated().increment();
+            return blkno;
+        } finally {
+            lock.unlock();
         }
-        long blkno = ListBlocks.get(block, 0);
-        check(blkno);
-        ListBlocks.removeFront(block, 1);
-        availFirst--;
-        availTotal--;
-        sample();
-        counts.allocated().increment();
-        return blkno;
     }
 
     /** Adds a number to the freed list's first block; EIO when that is full, which the users' room checks exclude. */
     @Override
-    public synchronized void free(long blkno) throws FsException {
-        check(blkno);
-        if (lately != null && availFirst < AllocListBlock.CAPACITY) {
-            addBehindAvail(preparedAvail(), blkno);
-        } else {
-            Block block = preparedFreed();
-            if (freedFirst == AllocListBlock.CAPACITY) {
-                throw new FsException(Errno.EIO, "the transaction's list of freed metadata blocks is full");
+    public void free(long blkno) throws FsException {
+        lock.lock();
+        try {
+            check(blkno);
+            if (lately != null && availFirst < AllocListBlock.CAPACITY) {
+                addBehindAvail(preparedAvail(), blkno);
+            } else {
+                Block block = preparedFreed();
+                if (freedFirst == AllocListBlock.CAPACITY) {
+                    throw new FsException(Errno.EIO, "the transaction's list of freed metadata blocks is full");
+                }
+                addFreed(block, blkno);
             }
-            addFreed(block, blkno);
+            sample();
+            counts.freed().increment();
+        } finally {
+            lock.unlock();
         }
-        sample();
-        counts.freed().increment();
     }
 
     /**
      * Lets go of the list blocks. Call before each write-out, successful or not, and when the transaction is given up.
      */
-    public synchronized void prepareCommit() {
-        if (availBlock != null) {
-            availBlock.close();
-            availBlock = null;
-            if (lately != null) {
-                lately.end(availRef, own);
+    public void prepareCommit() {
+        lock.lock();
+        try {
+            if (availBlock != null) {
+                availBlock.close();
+                availBlock = null;
+                if (lately != null) {
+                    lately.end(availRef, own);
+                }
             }
+            if (freedBlock != null) {
+                freedBlock.close();
+                freedBlock = null;
+            }
+            sample();
+        } finally {
+            lock.unlock();
         }
-        if (freedBlock != null) {
-            freedBlock.close();
-            freedBlock = null;
-        }
-        sample();
     }
 
     /** The avail list as it is now. */
-    public synchronized AllocListHead avail() {
-        return new AllocListHead(availRef, availTotal, availFirst, availFlags);
+    public AllocListHead avail() {
+        lock.lock();
+        try {
+            return new AllocListHead(availRef, availTotal, availFirst, availFlags);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The freed list as it is now. */
-    public synchronized AllocListHead freed() {
-        return new AllocListHead(freedRef, freedTotal, freedFirst, freedFlags);
+    public AllocListHead freed() {
+        lock.lock();
+        try {
+            return new AllocListHead(freedRef, freedTotal, freedFirst, freedFlags);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**

@@ -23,7 +23,7 @@
  * <p>A number that is freed twice is found when it enters a tree, or a list is emptied: that is corruption, is said
  * loudly, and the operation fails.
  *
- * <p>Lock order: {@link org.scoutfs.alloc.DataAllocator}'s monitor, then that of the transaction's
+ * <p>Lock order: {@link org.scoutfs.alloc.DataAllocator}'s lock, then that of the transaction's
  * {@link org.scoutfs.alloc.ListAllocator}, then the block cache. Both are held over reads of blocks that their own
  * structures consist of. Everything else here belongs to one thread at a time; the class says who sees to it.
  */

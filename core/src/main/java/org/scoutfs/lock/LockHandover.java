@@ -23,7 +23,7 @@ final class LockHandover {
     LockHandover(LockClient client, Host host, Counters counters) {
         this.client = client;
         this.host = host;
-        this.turns = new LockTurns(client, host.clock());
+        this.turns = new LockTurns(client, host.clock(), counters);
         this.works = counters.get("lock_invalidate_work");
         this.commits = counters.get("lock_invalidate_sync");
         this.answers = counters.get("lock_invalidate_response");
@@ -57,6 +57,7 @@ final class LockHandover {
         if (before != LockMode.NULL && !client.isShutdown()) {
             caches.invalidate(lock, before, wanted);
         }
+        turns.goes(lock);
         answer(demand);
         if (before == LockMode.WRITE && lock.isWritten()) {
             turns.gaveUp(host.clock().nanoTime() - begun);

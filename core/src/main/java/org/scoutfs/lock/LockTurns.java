@@ -1,5 +1,7 @@
 package org.scoutfs.lock;
 
+import org.scoutfs.counter.Counter;
+import org.scoutfs.counter.Counters;
 import org.scoutfs.host.HostClock;
 
 /**
@@ -8,7 +10,9 @@ import org.scoutfs.host.HostClock;
  * So the turn begins when the first caller is done, which has read the changes of other mounts, and lasts twice as long
  * as a transfer takes here.
  *
- * <p>It ends by the clock, however much the lock is used, and earlier if it is not in steady use. Safe for all threads.
+ * <p>It ends by the clock, however much the lock is used, and earlier if it is not in steady use. A turn must be
+ * earned: after one that nobody has used, the lock gets none until a caller is found waiting for it as it goes. So a
+ * host that writes a file and then waits for the reader does not hold that reader up. Safe for all threads.
  */
 final class LockTurns {
     private static final long PAUSE_NANOS = 1_000_000;
@@ -32,13 +36,18 @@ final class LockTurns {
 
     private final LockClient client;
     private final HostClock clock;
+    private final Counter pauses;
+
+    /** The locks whose last turn was not used. */
+    private final LockSet unearned = new LockSet();
 
     /** Of giving a lock up that was written under. Races are benign. */
     private volatile long givingUpNanos;
 
-    LockTurns(LockClient client, HostClock clock) {
+    LockTurns(LockClient client, HostClock clock, Counters counters) {
         this.client = client;
         this.clock = clock;
+        this.pauses = counters.get("lock_turn_ms");
     }
 
     /**
@@ -46,9 +55,10 @@ final class LockTurns {
      * greater mode.
      */
     void finish(ClusterLock lock) {
-        if (!lock.wasAccessed()) {
+        if (!lock.wasAccessed() || unearned.contains(lock.key())) {
             return;
         }
+        boolean used = false;
         int quiet = 0;
         while (!lock.hasWaiters() && !client.isShutdown() && isOn(lock, quiet)) {
             try {
@@ -57,7 +67,18 @@ final class LockTurns {
                 Thread.currentThread().interrupt();
                 return;
             }
-            quiet = lock.wasAccessed() || lock.inUse() ? 0 : quiet + 1;
+            pauses.increment();
+            boolean accessed = lock.wasAccessed();
+            used |= accessed;
+            quiet = accessed || lock.inUse() ? 0 : quiet + 1;
+        }
+        unearned.set(lock.key(), quiet > 0 && !used);
+    }
+
+    /** The lock is about to go. A caller who waits for it already would have used a turn. */
+    void goes(ClusterLock lock) {
+        if (lock.hasWaiters()) {
+            unearned.set(lock.key(), false);
         }
     }
 

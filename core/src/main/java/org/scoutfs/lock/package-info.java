@@ -53,9 +53,9 @@
  * lock from them before they ran (R91). An invalidation keeps new ones out from its beginning, except threads that hold
  * some cluster lock already, since they may hold this one and the invalidation waits for them, and those that do what
  * it waits for ({@link org.scoutfs.lock.LockClient#admit}). So neither side can starve the other. A lock that is in
- * steady use is kept for a turn, so that handing it over is worth its price ({@link org.scoutfs.lock.LockTurns}); the
- * server grants in the order of requests, so each mount has its turn. A mount asks once for a turn, also if it reads
- * before it writes ({@link org.scoutfs.lock.ExpectedWrites}).
+ * steady use is kept for a turn, so that handing it over is worth its price, and one whose holder has finished goes at
+ * once ({@link org.scoutfs.lock.LockTurns}); the server grants in the order of requests, so each mount has its turn. A
+ * mount asks once for a turn, also if it reads before it writes ({@link org.scoutfs.lock.ExpectedWrites}).
  *
  * <h2>Threads and locks</h2>
  *

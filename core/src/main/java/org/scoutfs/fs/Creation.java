@@ -78,7 +78,7 @@ final class Creation {
     /** The new inode, pinned: the caller unpins it. */
     Inode create(Credentials who, Inode dir, Request request) throws FsException {
         Modification.checkWritable(fs);
-        Inode inode = fs.inodes().pin(numbers.allocate(request.isDirectory()));
+        Inode inode = fs.inodes().pin(numbers.allocate(request.isDirectory(), dir.ino()));
         boolean done = false;
         try (Modification m = new Modification(fs)) {
             m.lockWithNew(inode, dir);

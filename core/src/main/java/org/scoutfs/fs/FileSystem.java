@@ -50,7 +50,7 @@ public final class FileSystem {
         this.symlinks = new SymlinkTargets(fs.items(), fs.counters());
         this.lookup = new InodeLookup(fs, directories);
         this.ancestors = new Ancestors(fs, directories);
-        InodeNumbers numbers = new InodeNumbers(fs);
+        InodeNumbers numbers = new InodeNumbers(fs, ancestors);
         this.creation = new Creation(fs, numbers, directories, symlinks, access, xattrs, quota);
         this.links = new Links(fs, directories);
         this.removal = new Removal(fs, directories);

@@ -3,6 +3,7 @@ package org.scoutfs.fs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Limits;
+import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.CallerThread;
 import org.scoutfs.host.CallerThread.EndsBy;
 import org.scoutfs.host.WaitCause;
@@ -12,6 +13,10 @@ import org.scoutfs.host.WaitCause;
  * groups of their own, so that making files in one directory does not fight over the group of another. Unused numbers
  * are lost at unmount. Safe for all threads.
  *
+ * <p>Directories in the root and one level below are those of different users, projects and hosts. They have a third
+ * pool, which goes round through {@value #TOP_GROUPS} groups. To spread all directories would cost a walk of a tree a
+ * lock request for each.
+ *
  * <p>The next batch is asked for when a quarter of the present one is left, so that creators do not wait for the
  * server.
  */
@@ -19,22 +24,38 @@ final class InodeNumbers {
     private static final int LOW = Limits.INO_BATCH / 4;
     private static final long GROUP_MASK = 1023;
 
-    private final FsContext fs;
-    private final Pool files = new Pool();
-    private final Pool directories = new Pool();
+    /** A group for each host of the largest cluster. */
+    private static final int TOP_GROUPS = 256;
 
-    InodeNumbers(FsContext fs) {
+    private static final long TOP_BATCH = TOP_GROUPS * (GROUP_MASK + 1);
+
+    private final FsContext fs;
+    private final Ancestors ancestors;
+    private final Pool files = new Pool(Limits.INO_BATCH);
+    private final Pool directories = new Pool(Limits.INO_BATCH);
+    private final Pool topDirectories = new Pool(TOP_BATCH);
+
+    InodeNumbers(FsContext fs, Ancestors ancestors) {
         this.fs = fs;
+        this.ancestors = ancestors;
     }
 
     /** A number nobody has had; ENOSPC when there are none left. */
-    long allocate(boolean directory) throws FsException {
+    long allocate(boolean directory, long parent) throws FsException {
         int perLock = fs.options().inoAllocPerLock();
-        Pool pool = directory && perLock == GROUP_MASK + 1 ? directories : files;
-        return pool.take(perLock);
+        if (!directory || perLock <= GROUP_MASK) {
+            return files.take(perLock);
+        }
+        return (ancestors.parent(parent) == VolumeLayout.ROOT_INO ? topDirectories : directories).take(perLock);
     }
 
     private final class Pool {
+        private final long batch;
+
+        /** The first number of the present batch. */
+        @GuardedBy("this")
+        private long first;
+
         @GuardedBy("this")
         private long next;
 
@@ -50,11 +71,16 @@ final class InodeNumbers {
         @GuardedBy("this")
         private boolean asking;
 
+        Pool(long batch) {
+            this.batch = batch;
+        }
+
         long take(int perLock) throws FsException {
             boolean reported = false;
             while (true) {
                 synchronized (this) {
                     if (left == 0 && spareCount > 0) {
+                        first = spare;
                         next = spare;
                         left = spareCount;
                         spareCount = 0;
@@ -87,6 +113,10 @@ final class InodeNumbers {
         private long takeNext(int perLock) {
             long ino = next++;
             left--;
+            // Only the whole batch of the top directories has this size.
+            if (next + left - first == TOP_BATCH) {
+                return first + (ino - first) % TOP_GROUPS * (GROUP_MASK + 1) + (ino - first) / TOP_GROUPS;
+            }
             if (perLock <= GROUP_MASK && (next & GROUP_MASK) >= perLock) {
                 long skip = Math.min(GROUP_MASK + 1 - (next & GROUP_MASK), left);
                 next += skip;
@@ -135,7 +165,7 @@ final class InodeNumbers {
         private void ask() throws FsException {
             FsCluster.InoRange range = null;
             try {
-                range = fs.cluster().allocateInodes(Limits.INO_BATCH);
+                range = fs.cluster().allocateInodes(batch);
             } finally {
                 synchronized (this) {
                     asking = false;

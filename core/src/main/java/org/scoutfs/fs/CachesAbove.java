@@ -4,10 +4,13 @@ import org.scoutfs.format.wire.OpenInoMap;
 
 /**
  * Whoever caches names, attributes and pages above this mount, which are valid only while it holds the cluster lock of
- * their group of inodes. What it does when that lock goes are two of the steps of
+ * their group of inodes. What it does when that lock goes are three of the steps of
  * {@code org.scoutfs.lock.LockHandover}.
  */
 public interface CachesAbove {
+    /** As {@link org.scoutfs.lock.LockInvalidator#expire}, for the group that begins with this inode. */
+    default void expire(long firstIno) {}
+
     /**
      * The lock of the inodes {@code firstIno..lastIno} is being given up. Called on the invalidation thread after new
      * users of the lock are kept out, but for {@code getattr}, {@code read}, {@code writeMapped} and a {@code setattr}

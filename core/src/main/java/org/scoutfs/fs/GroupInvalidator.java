@@ -46,6 +46,14 @@ public final class GroupInvalidator implements LockInvalidator {
     }
 
     @Override
+    public void expire(ClusterLock lock) {
+        CachesAbove caches = above;
+        if (caches != null && coversInodes(lock.range())) {
+            caches.expire(lock.range().start().first());
+        }
+    }
+
+    @Override
     public void revoke(ClusterLock lock, LockMode oldMode, LockMode newMode) {
         if (coversInodes(lock.range())) {
             coverages.increment();

@@ -2,6 +2,7 @@ package org.scoutfs.lock;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.client.LockMessageHandler;
@@ -45,6 +46,7 @@ public final class LockClient {
     private volatile LockInvalidator invalidator = LockInvalidator.NONE;
     private volatile LockTransactions transactions = NoTransactions.INSTANCE;
     private volatile ToLongFunction<Key> lastHolder = start -> 0;
+    private volatile BooleanSupplier alone = () -> true;
     private volatile long turnNanos;
     private volatile boolean shutdown;
 
@@ -100,6 +102,16 @@ public final class LockClient {
      */
     public void setLastHolder(ToLongFunction<Key> newLastHolder) {
         lastHolder = newLastHolder;
+    }
+
+    /** Says whether the volume has no other mount. Set once, before the client starts. */
+    public void setAlone(BooleanSupplier newAlone) {
+        alone = newAlone;
+    }
+
+    /** Whether no other mount is there that could want a lock. Does not wait. */
+    public boolean isAlone() {
+        return alone.getAsBoolean();
     }
 
     /** 0 if it is not known. */

@@ -42,6 +42,9 @@ final class LockHandover {
 
     private void giveUp(ClusterLock lock, Invalidation demand) {
         LockMode wanted = demand.newMode();
+        if (wanted == LockMode.NULL && !client.isShutdown()) {
+            client.invalidator().expire(lock);
+        }
         turns.finish(lock);
         long begun = host.clock().nanoTime();
         lock.keepOut(wanted);

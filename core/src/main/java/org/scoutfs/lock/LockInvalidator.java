@@ -3,8 +3,8 @@ package org.scoutfs.lock;
 import org.scoutfs.format.wire.LockMode;
 
 /**
- * What a mount drops when a cluster lock is taken away, spec/cluster/lock-client.md#giving-up-a-lock: three of the
- * steps of {@link LockHandover}.
+ * What a mount drops when a cluster lock is taken away, spec/cluster/lock-client.md#giving-up-a-lock: four of the steps
+ * of {@link LockHandover}.
  *
  * <p>{@link #invalidate} runs on a virtual thread of the lock's own, so that one that takes long holds up no other: the
  * transaction that holds changes made under the lock is already committed, no user incompatible with {@code newMode} is
@@ -15,6 +15,12 @@ import org.scoutfs.format.wire.LockMode;
 public interface LockInvalidator {
     /** Nothing is cached. */
     LockInvalidator NONE = (lock, oldMode, newMode) -> {};
+
+    /**
+     * A lock will be given up wholly, and is still in use. The place to wait for what ends by the clock, which then
+     * holds up no caller of this mount. Nothing may depend on it. Runs on the thread that will call {@link #revoke}.
+     */
+    default void expire(ClusterLock lock) {}
 
     /**
      * A lock is about to be lowered. Its users have left; new ones are kept out, but for threads that hold some lock

@@ -21,6 +21,7 @@
  * {@link org.scoutfs.lock.LockHandover} works it off; each step has one name on all floors that it passes:
  *
  * <pre>
+ * expire          the kernel gets no more names, and those that it has run out while the lock is still used
  * finish          a lock that was granted a moment ago and is in steady use is kept for a while
  * keepOut         nobody new gets in, but who helps the steps below ({@link org.scoutfs.lock.LockClient#admit}); users who do more than stays allowed leave
  * revoke          what is kept above the mount goes, while the lock still covers what comes back from there:

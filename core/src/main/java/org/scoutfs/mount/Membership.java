@@ -176,6 +176,11 @@ final class Membership implements AutoCloseable {
         return server;
     }
 
+    /** Whether this is the only mount of the volume. Such a mount leads. */
+    boolean isAlone() {
+        return server != null && server.hasOneMount();
+    }
+
     /** Whether the own server runs, or is about to. */
     boolean leads() {
         return server != null && server.state() != ServerControl.State.DOWN;

@@ -145,6 +145,7 @@ final class MountParts {
         locks.setInvalidator(files.fileSystem.invalidator());
         locks.setTransactions(transactions);
         locks.setLastHolder(this::lastHolder);
+        locks.setAlone(membership::isAlone);
         transactions.setParticipants(files.items, files.data.dirtyData());
         transactions.setHopeless(this::whyNoCommits);
         if (conversation != null) {

@@ -1,11 +1,11 @@
 package org.scoutfs.server;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
 import org.scoutfs.error.FsException;
@@ -29,7 +29,7 @@ final class MountedClients {
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Long> connected = new HashSet<>();
     /** As they greeted this server, or would be remembered. In a {@link Standstill} there is nothing else to go by. */
-    private final Map<Long, MountedClient> greeted = new HashMap<>();
+    private final Map<Long, MountedClient> greeted = new ConcurrentHashMap<>();
 
     MountedClients(ServerContext context, Peers peers) {
         this.volume = context.volume();
@@ -79,6 +79,11 @@ final class MountedClients {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** The size of {@link #greeted}, without a wait. */
+    int greetedCount() {
+        return greeted.size();
     }
 
     /** The mounts that have greeted this server and not left, from memory. */

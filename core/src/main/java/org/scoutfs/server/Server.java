@@ -124,6 +124,12 @@ public final class Server implements ServerControl {
         return running == null ? 0 : running.moves().lastHolder(start);
     }
 
+    /** Whether it runs, and no mount but its own has greeted it. */
+    public boolean hasOneMount() {
+        ServerRun running = running();
+        return running != null && running.greetedMounts() == 1;
+    }
+
     /** The cluster locks of all mounts; none while it does not run. */
     public Map<Long, LockCounts> lockCounts() {
         ServerRun running = running();

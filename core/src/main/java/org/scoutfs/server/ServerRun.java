@@ -221,6 +221,10 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
         return new LeaderReport(config.fenceRules().devices().stalls().bothWork(), watchdog.holdUps());
     }
 
+    int greetedMounts() {
+        return mounted.greetedCount();
+    }
+
     Watchdog watchdog() {
         return watchdog;
     }

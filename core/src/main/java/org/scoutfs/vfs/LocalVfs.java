@@ -187,6 +187,11 @@ public final class LocalVfs implements Vfs {
     }
 
     @Override
+    public boolean isOnlyMount() {
+        return fs.context().locks().isAlone();
+    }
+
+    @Override
     public boolean takesStores(long ino) {
         return fs.context().locks().isInodeGranted(ino, LockMode.WRITE);
     }

@@ -78,6 +78,11 @@ public interface Vfs {
 
     Attributes getattr(long ino) throws FsException;
 
+    /** Whether the volume has no other mount at this moment. Does not wait. */
+    default boolean isOnlyMount() {
+        return true;
+    }
+
     /** Whether {@link #writeMapped} gets in without asking the others, at this moment; also during a revocation. */
     default boolean takesStores(long ino) {
         return true;

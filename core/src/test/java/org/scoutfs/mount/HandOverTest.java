@@ -154,6 +154,15 @@ class HandOverTest {
         assertThat(deeper.stream().map(ino -> ino >> 10).distinct()).hasSize(1);
     }
 
+    /** Only then does its kernel get names for a second. */
+    @Test
+    void aMountKnowsWhenItIsTheOnlyOne() throws Exception {
+        assertThat(List.of(writer.vfs().isOnlyMount(), reader.vfs().isOnlyMount()))
+                .containsOnly(false);
+        cluster.run(reader::unmount);
+        assertThat(writer.vfs().isOnlyMount()).isTrue();
+    }
+
     private long mkdir(long parent, String name) throws Exception {
         return cluster.call(
                 () -> writer.vfs().mkdir(ROOT, parent, Cluster.name(name), 0755).ino());

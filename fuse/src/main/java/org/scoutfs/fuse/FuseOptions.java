@@ -24,7 +24,7 @@ import org.scoutfs.fuse.mount.MountRequest;
  *     keep; files opened in 30 times that time are read past the page cache; 0: it always keeps what it gets
  * @param labels words such as {@code context=...} for the kernel's security module, comma separated; left out where
  *     SELinux is off, as mount(8) does
- * @param nameMs how long the kernel may keep a name, and another mount has to wait for a directory in use
+ * @param nameMs how long the kernel may keep a name at most; beside other mounts it mostly gets a twentieth of that
  */
 public record FuseOptions(
         String source,

@@ -8,6 +8,7 @@ import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.caller.CallerState;
 import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.protocol.NodeId;
+import org.scoutfs.fuse.protocol.Opcode;
 import org.scoutfs.fuse.protocol.Terms;
 import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.fuse.transport.Exchange;
@@ -33,6 +34,7 @@ public final class Grants {
     private final RepliesInFlight replies;
     private final OvertakenAttributes overtaken;
     private final IdleInodes idle;
+    private final NameLoops loops;
     private final CallerState callers;
     private final FileSizes sizes;
 
@@ -47,6 +49,7 @@ public final class Grants {
             RepliesInFlight replies,
             OvertakenAttributes overtaken,
             IdleInodes idle,
+            NameLoops loops,
             CallerState callers,
             FileSizes sizes) {
         this.vfs = vfs;
@@ -59,6 +62,7 @@ public final class Grants {
         this.replies = replies;
         this.overtaken = overtaken;
         this.idle = idle;
+        this.loops = loops;
         this.callers = callers;
         this.sizes = sizes;
     }
@@ -139,7 +143,7 @@ public final class Grants {
                 ? directories.give(ino, x.request().nodeId(), name)
                 : NodeId.of(ino);
         Given given = writeEntry(x, node, attributes);
-        long nanos = given.sizeIsNews ? 0 : nameNanos(x, dir);
+        long nanos = given.sizeIsNews ? 0 : nameNanos(x, dir, name);
         x.reply().entryNanos(0, nanos);
         return finishEntry(x, attributes, given, nanos != 0);
     }
@@ -194,12 +198,16 @@ public final class Grants {
 
     /**
      * For how long the kernel may keep a name, existing or not, that the current operation has found. The window is
-     * open.
+     * open. Another mount may have to wait so long, so beside one only a large loop gets the long lease.
      */
-    public long nameNanos(Exchange x, long dir) {
+    public long nameNanos(Exchange x, long dir, byte[] name) {
         assert x.window() != 0 : "a name in directory " + dir + " is given outside of a window";
-        int tid = x.request().pid();
-        return keepsNames(dir) ? leases.give(tid, dir, x.since(), new ReplyTaker(callers, x)::hasAppliedName) : 0;
+        if (!keepsNames(dir)) {
+            return 0;
+        }
+        boolean lasting = vfs.isOnlyMount()
+                || (x.request().opcode() == Opcode.LOOKUP && mayGiveNames(x, dir) && loops.isRunning(dir, name));
+        return leases.give(x.request().pid(), dir, x.since(), lasting, new ReplyTaker(callers, x)::hasAppliedName);
     }
 
     /**
@@ -213,7 +221,9 @@ public final class Grants {
         BooleanSupplier applied =
                 () -> taker.hasAppliedListing(() -> !directories.isSplit(dir) && replies.isLockedExclusively(dir));
         pending.addListing(fh, tid, dir, 0, applied);
-        return withNames && keepsNames(dir) ? leases.giveListed(fh, tid, dir, x.since(), applied) : 0;
+        return withNames && keepsNames(dir)
+                ? leases.giveListed(fh, tid, dir, x.since(), vfs.isOnlyMount(), applied)
+                : 0;
     }
 
     /** The caller asks for more of an open directory, or closes it: it is through with what it had. */

@@ -92,12 +92,36 @@ public final class KernelCache implements CacheOwner {
         SizeSender sender = new SizeSender(notifier, kernel.processes(), clock, counters);
         this.sizes = new FileSizes(vfs, files, groups, notifier, sender, inodes, callers, clock, counters);
         this.grants = new Grants(
-                vfs, terms, groups, files, directories, leases, pending, replies, overtaken, idle, callers, sizes);
+                vfs,
+                terms,
+                groups,
+                files,
+                directories,
+                leases,
+                pending,
+                replies,
+                overtaken,
+                idle,
+                new NameLoops(clock),
+                callers,
+                sizes);
         this.barrier = new RequestBarrier(terms, notifier, readers, parked, clock, counters);
         this.pages = new PageDropper(notifier, readers, parked, clock, counters);
         this.mapped = new MappedPages(vfs, terms, barrier, files, notifier, replies, pages);
         this.revocations = counters.get("fuse_revocations");
         this.downgrades = counters.get("fuse_revocations_to_read");
+    }
+
+    /** Programs go on meanwhile. Step 7 then seldom has to wait. */
+    @Override
+    public void expire(long firstIno) {
+        KernelGroup group = groups.of(firstIno);
+        group.wantNames();
+        if (!notifier.isClosed()) {
+            replies.awaitWindows();
+            pending.awaitThreads(ino -> InodeLongs.group(ino) == InodeLongs.group(firstIno));
+            leases.awaitExpiry(List.of(group));
+        }
     }
 
     /**

@@ -52,8 +52,8 @@ public final class KernelGroup {
     /** After a change of hands a group is contended for the calm time, and shared for so many times as long. */
     private static final int SHARED = 30;
 
-    /** Names of a shared group are valid for this part of the usual time. */
-    private static final int SHARED_NAMES = 10;
+    /** The short lease of names is this part of the long one. A shared group gets only the short one. */
+    private static final int SHORT_NAMES = 20;
 
     /** In the order in which a revocation passes them. */
     enum State {
@@ -80,7 +80,7 @@ public final class KernelGroup {
      *
      * @param sequence orders operations, windows and revocations
      * @param calmNanos how long a group is contended after another mount has taken it (docs/dev/decisions/0007)
-     * @param nameNanos how long the kernel keeps a name
+     * @param nameNanos the long lease of names
      */
     record Rules(HostClock clock, AtomicLong sequence, long calmNanos, long nameNanos) {}
 
@@ -169,12 +169,15 @@ public final class KernelGroup {
         return mayKeep(since) && mark(ino, ATTRIBUTES);
     }
 
-    /** @return for how long the kernel may keep names of this directory; 0: not at all */
-    synchronized long giveNames(long dir, long since) {
+    /**
+     * @param lasting whether they are worth the long lease, for which another mount may have to wait
+     * @return for how long the kernel may keep names of this directory; 0: not at all
+     */
+    synchronized long giveNames(long dir, long since, boolean lasting) {
         if (!mayGiveNames(since) || !mark(dir, NAMES)) {
             return 0;
         }
-        return isWithin(namesWantedNanos, SHARED) ? rules.nameNanos / SHARED_NAMES : rules.nameNanos;
+        return lasting && !isWithin(namesWantedNanos, SHARED) ? rules.nameNanos : rules.nameNanos / SHORT_NAMES;
     }
 
     synchronized boolean mayGiveNames(long since) {

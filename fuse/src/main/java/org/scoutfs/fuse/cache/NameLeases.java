@@ -9,9 +9,9 @@ import org.scoutfs.counter.Counters;
 import org.scoutfs.host.HostClock;
 
 /**
- * Entry timeouts: the kernel keeps a name for a second and then asks again. No message takes a name back; a revocation
- * waits until the last one has expired (spec/fuse/coherence.md#names-with-a-lease). A timeout begins when the caller
- * applies the reply, which {@link PendingReplies} finds out. Safe for all threads.
+ * Entry timeouts: the kernel keeps a name for 50 ms or a second and then asks again. No message takes a name back; a
+ * revocation waits until the last one has expired (spec/fuse/coherence.md#names-with-a-lease). A timeout begins when
+ * the caller applies the reply, which {@link PendingReplies} finds out. Safe for all threads.
  */
 final class NameLeases {
     /** An unmount by force has to wait for no more. */
@@ -46,11 +46,12 @@ final class NameLeases {
      * A name of a directory, existing or not, is about to be given. The window is open.
      *
      * @param tid 0 if the caller cannot be seen from here
+     * @param lasting as for {@link KernelGroup#giveNames}
      * @param applied whether the caller is through with the reply; false may become true
      * @return for how long the kernel may keep it
      */
-    long give(int tid, long dir, long since, BooleanSupplier applied) {
-        long nanos = offer(tid, dir, since);
+    long give(int tid, long dir, long since, boolean lasting, BooleanSupplier applied) {
+        long nanos = offer(tid, dir, since, lasting);
         if (nanos == 0) {
             return 0;
         }
@@ -59,8 +60,8 @@ final class NameLeases {
     }
 
     /** The same for the names in a part of a listing. */
-    long giveListed(long fh, int tid, long dir, long since, BooleanSupplier applied) {
-        long nanos = offer(tid, dir, since);
+    long giveListed(long fh, int tid, long dir, long since, boolean lasting, BooleanSupplier applied) {
+        long nanos = offer(tid, dir, since, lasting);
         if (nanos == 0) {
             return 0;
         }
@@ -68,8 +69,8 @@ final class NameLeases {
         return unlessMoved(since, nanos);
     }
 
-    private long offer(int tid, long dir, long since) {
-        return tid == 0 || pending.isFull() ? 0 : groups.of(dir).giveNames(dir, since);
+    private long offer(int tid, long dir, long since, boolean lasting) {
+        return tid == 0 || pending.isFull() ? 0 : groups.of(dir).giveNames(dir, since, lasting);
     }
 
     /** After the reply is pending: a move finds the reply, or the reply finds the move. */

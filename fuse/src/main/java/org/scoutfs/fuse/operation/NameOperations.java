@@ -37,7 +37,7 @@ final class NameOperations {
         x.inFlight().at(DirectoryNodes.place(x.request().nodeId(), name));
         Attributes found = session.vfs.lookupOrNull(x.caller(), dir, name);
         if (found == null) {
-            return isDots(name) ? ENOENT : absent(x, dir);
+            return isDots(name) ? ENOENT : absent(x, dir, name);
         }
         if (found.ino() == dir
                 && !Modes.isDirectory(found.mode())
@@ -135,9 +135,9 @@ final class NameOperations {
         return 0;
     }
 
-    private int absent(Exchange x, long dir) {
+    private int absent(Exchange x, long dir, byte[] name) {
         session.grants.openWindow(x);
-        long nanos = session.grants.nameNanos(x, dir);
+        long nanos = session.grants.nameNanos(x, dir, name);
         if (nanos == 0) {
             return ENOENT;
         }

@@ -46,6 +46,11 @@ final class HeldRevocations implements CacheOwner {
     }
 
     @Override
+    public void expire(long firstIno) {
+        run(() -> cache.expire(firstIno));
+    }
+
+    @Override
     public void revoke(long firstIno, long lastIno, boolean keepReadable) {
         run(() -> cache.revoke(firstIno, lastIno, keepReadable));
     }

@@ -51,7 +51,7 @@ class KernelGroupTest {
         long since = groups.now();
         group.enter(State.TAKING_BACK);
         assertThat(group.giveAttributes(INO, since)).isFalse();
-        assertThat(group.giveNames(INO, since)).isZero();
+        assertThat(group.giveNames(INO, since, true)).isZero();
         assertThat(group.giveContents(INO, PAGES, since, true)).isTrue();
         group.enter(State.DROPPING);
         assertThat(group.giveContents(INO, PAGES, since, true)).isFalse();
@@ -79,17 +79,18 @@ class KernelGroupTest {
 
     @Test
     void aGroupThatWasTakenIsContendedAndThenShared() {
-        assertThat(group.giveNames(INO, groups.now())).isEqualTo(1000 * MILLI);
+        assertThat(group.giveNames(INO, groups.now(), false)).isEqualTo(50 * MILLI);
+        assertThat(group.giveNames(INO, groups.now(), true)).isEqualTo(1000 * MILLI);
         revoke(INO, true);
         assertThat(group.giveAttributes(INO, groups.now())).isFalse();
-        assertThat(group.giveNames(INO, groups.now())).isZero();
+        assertThat(group.giveNames(INO, groups.now(), true)).isZero();
 
         host.advance(CALM_MS * MILLI);
         assertThat(group.giveAttributes(INO, groups.now())).isTrue();
-        assertThat(group.giveNames(INO, groups.now())).isEqualTo(100 * MILLI);
+        assertThat(group.giveNames(INO, groups.now(), true)).isEqualTo(50 * MILLI);
 
         host.advance(29 * CALM_MS * MILLI);
-        assertThat(group.giveNames(INO, groups.now())).isEqualTo(1000 * MILLI);
+        assertThat(group.giveNames(INO, groups.now(), true)).isEqualTo(1000 * MILLI);
     }
 
     /** As when a host writes files in a directory of its own and moves them into one that another host empties. */
@@ -100,7 +101,7 @@ class KernelGroupTest {
         group.namesLastUntil(7 * MILLI);
         group.moveNameTo(spool, OTHER);
         assertThat(spool.namesLeftNanos(0)).isEqualTo(7 * MILLI);
-        assertThat(group.giveNames(INO, groups.now())).isZero();
+        assertThat(group.giveNames(INO, groups.now(), true)).isZero();
         assertThat(group.giveAttributes(INO, groups.now())).isTrue();
     }
 

@@ -167,7 +167,7 @@ class NameLeasesTest {
             long since = groups.now();
             sleep(random.nextInt(3) * MILLI);
             boolean[] through = new boolean[1];
-            long valid = leases.give(tid, dir, since, () -> through[0]);
+            long valid = leases.give(tid, dir, since, random.nextBoolean(), () -> through[0]);
             if (valid == 0) {
                 return;
             }

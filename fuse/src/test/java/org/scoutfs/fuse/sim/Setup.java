@@ -40,7 +40,7 @@ record Setup(
     static Setup of(SplittableRandom random, List<LinuxVersion> versions, int mounts) {
         boolean exclusive = random.nextInt(10) == 0;
         int calmMs = Draw.of(random, 0, 0, 20, FuseOptions.of("").calmMs());
-        int nameMs = Draw.of(random, 100, 300, FuseOptions.of("").nameMs());
+        int nameMs = Draw.of(random, FuseOptions.of("").nameMs(), 2_000, 4_000);
         List<Host> hosts = new ArrayList<>();
         for (int i = 0; i < (exclusive ? 1 : mounts); i++) {
             CacheMode mode =

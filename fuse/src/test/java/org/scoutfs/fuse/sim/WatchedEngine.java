@@ -109,6 +109,14 @@ final class WatchedEngine implements InvocationHandler {
             this.real = real;
         }
 
+        /** A revocation has to be right without this step, too. */
+        @Override
+        public void expire(long firstIno) {
+            if (random.nextBoolean()) {
+                real.expire(firstIno);
+            }
+        }
+
         @Override
         public void revoke(long firstIno, long lastIno, boolean keepReadable) {
             preempt.accept(echoes.during(machine, firstIno, lastIno));

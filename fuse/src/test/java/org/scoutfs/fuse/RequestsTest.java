@@ -13,6 +13,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.scoutfs.error.Errno;
+import org.scoutfs.fuse.mount.KernelMount;
+import org.scoutfs.testing.Needs;
 
 /**
  * Which requests the kernel sends for common operations. Each costs a caller a round trip, so none comes without a
@@ -74,6 +77,15 @@ class RequestsTest {
     void keptAttributesAreLookedAt() {
         assertThat(mount.c.call("stat", mount.m.path("d/f"))).contains(" 100644 ");
         mount.expect(Map.of());
+    }
+
+    /** At this answer {@code ls -l} stops asking for labels, which saves it a request for each file. */
+    @Test
+    void aMissingLabelIsNotSupportedWithoutSelinux() {
+        Needs.machine(!KernelMount.SELINUX, "a kernel without SELinux");
+        String file = mount.m.path("d/f");
+        assertThat(mount.c.number("getx", file, "security.selinux")).isEqualTo(-Errno.EOPNOTSUPP.number());
+        assertThat(mount.c.number("getx", file, "security.other")).isEqualTo(-Errno.ENODATA.number());
     }
 
     @Test

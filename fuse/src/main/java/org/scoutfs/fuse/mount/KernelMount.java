@@ -39,7 +39,8 @@ public final class KernelMount implements Kernel {
     private static final String DEVICE = "/dev/fuse";
     private static final String HELPER = "fusermount3";
 
-    private static final Path SELINUX = Path.of("/sys/fs/selinux/enforce");
+    /** Whether SELinux is on. */
+    public static final boolean SELINUX = Files.exists(Path.of("/sys/fs/selinux/enforce"));
 
     private final int fd;
     private final String target;
@@ -292,7 +293,7 @@ public final class KernelMount implements Kernel {
                 + (MountCalls.geteuid() == 0 && !request.allowOther() ? 0 : MountCalls.getegid())
                 + users(request)
                 + (type.equals(BLOCK_DEVICE_TYPE) ? ",blksize=4096" : "")
-                + (request.labels().isEmpty() || !Files.exists(SELINUX) ? "" : "," + request.labels());
+                + (request.labels().isEmpty() || !SELINUX ? "" : "," + request.labels());
         return MountCalls.mount(request.source(), target, type + "." + SUBTYPE, request.flags(), data);
     }
 

@@ -12,6 +12,7 @@ import org.scoutfs.fs.Attributes;
 import org.scoutfs.fuse.cache.KernelCache;
 import org.scoutfs.fuse.cache.KernelGroup;
 import org.scoutfs.fuse.caller.CallerKind;
+import org.scoutfs.fuse.mount.KernelMount;
 import org.scoutfs.fuse.protocol.InitFlag;
 import org.scoutfs.fuse.protocol.MalformedRequestException;
 import org.scoutfs.fuse.protocol.Request;
@@ -25,6 +26,7 @@ import org.scoutfs.vfs.Vfs;
 /** Requests on attributes, plain and extended, and on the whole file system. */
 final class AttributeOperations {
     private static final byte[] ACLS = "system.posix_acl_".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LABEL = "security.selinux".getBytes(StandardCharsets.US_ASCII);
 
     private final Session session;
     private final KernelCache cache;
@@ -150,7 +152,7 @@ final class AttributeOperations {
         }
         byte[] value = DosAttributes.isName(name) && x.caller().kind() == CallerKind.SAMBA
                 ? DosAttributes.get(session.vfs, x.caller(), x.ino())
-                : session.vfs.getxattr(x.caller(), x.ino(), name);
+                : value(x, name);
         int room = r.int32(GetxattrIn.BYTES);
         if (room == 0) {
             return length(x, value.length);
@@ -159,6 +161,16 @@ final class AttributeOperations {
             throw new FsException(Errno.ERANGE);
         }
         return x.reply().bytes(value);
+    }
+
+    /** Without SELinux a missing label is "not supported": {@code ls -l} then stops asking for that of each file. */
+    private byte[] value(Exchange x, byte[] name) throws FsException {
+        try {
+            return session.vfs.getxattr(x.caller(), x.ino(), name);
+        } catch (FsException e) {
+            boolean unlabelled = e.errno() == Errno.ENODATA && !KernelMount.SELINUX && Arrays.equals(name, LABEL);
+            throw unlabelled ? new FsException(Errno.EOPNOTSUPP) : e;
+        }
     }
 
     int listxattr(Exchange x) throws FsException {

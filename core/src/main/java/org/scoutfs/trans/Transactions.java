@@ -1,6 +1,7 @@
 package org.scoutfs.trans;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -38,6 +39,9 @@ public final class Transactions implements LockTransactions {
      */
     private static final int BEGIN_PART = 3;
 
+    private static final int MAX_RESERVE_PIECES = 1_000_000;
+
+    private final AtomicLong reservePieces = new AtomicLong();
     private final AtomicInteger holders = new AtomicInteger();
     private final ThreadLocal<Hold> holds = ThreadLocal.withInitial(Hold::new);
     private final LogTreeWriter logTree;
@@ -216,6 +220,18 @@ public final class Transactions implements LockTransactions {
     /** Whether metadata is so scarce that holds which allocate fail. Any thread. */
     public boolean isMetaLow() {
         return logTree.isMetaLow();
+    }
+
+    /**
+     * Whether a piece of a recall may hold as if it did not allocate. It adds an extent or so, and the reserve is for
+     * deletions: so there are {@value #MAX_RESERVE_PIECES} of them for each time that the metadata device is full.
+     */
+    public boolean takesReserveForRecall() {
+        if (!isMetaLow()) {
+            reservePieces.set(0);
+            return false;
+        }
+        return reservePieces.incrementAndGet() <= MAX_RESERVE_PIECES;
     }
 
     /** Starts a commit and does not wait. Does nothing while unmounting. */

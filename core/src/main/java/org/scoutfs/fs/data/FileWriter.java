@@ -297,7 +297,7 @@ final class FileWriter {
     private long writePiece(Modification m, long position, long bytes) throws FsException {
         boolean visible = purpose != Purpose.STAGE;
         m.expect(inode, visible);
-        m.hold(true);
+        m.hold(visible || !fs.transactions().takesReserveForRecall());
         boolean pinnedFirst = false;
         boolean pinnedLast = false;
         boolean inPlace = false;

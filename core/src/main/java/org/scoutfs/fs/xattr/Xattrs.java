@@ -14,6 +14,7 @@ import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Limits;
 import org.scoutfs.format.Marks;
 import org.scoutfs.format.PinLimits;
+import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.format.XattrTags;
 import org.scoutfs.format.wire.LockMode;
 import org.scoutfs.fs.Capability;
@@ -258,7 +259,9 @@ public final class Xattrs implements ExtendedAttributes {
             LockRange zoneRange = effects.zone();
             ClusterLock zone = zoneRange == null ? null : m.lockZone(zoneRange);
             m.expect(inode, false);
-            m.hold(value != null);
+            // The agents keep roles and positions in a few attributes of the root, also while the metadata device is
+            // full.
+            m.hold(value != null && !(inode.ino() == VolumeLayout.ROOT_INO && Marks.keepsCtime(name)));
             change(m, inode, name, value, flags, kind, effects, zone);
             return true;
         }

@@ -9,11 +9,15 @@ from host import Host
 from trial import Trial
 
 # The longest stall that is promised, in seconds.
-LEADER_DEATH = {DEFAULT: 12, SHORT: 4}
-MEMBER_DEATH = {DEFAULT: 25, SHORT: 4}
+DEATH = {DEFAULT: 8, SHORT: 4}
+LEADER_PAUSE = {DEFAULT: 12, SHORT: 4}
+MEMBER_PAUSE = {DEFAULT: 25, SHORT: 4}
 HALF_BROKEN = {DEFAULT: 45}
 # The stall is as long as the outage.
 OUTAGE: dict[Timeouts, int] = {}
+
+# A host whose link is down for longer may be taken for dead.
+LINK_SECONDS = 5.5
 
 TCP = "meta l4proto tcp"
 UDP = "meta l4proto udp"
@@ -62,12 +66,12 @@ def require_same_leader(trial):
 
 # --- power and frozen daemons ---
 
-@case(LEADER_DEATH)
+@case(DEATH)
 def leader_loses_power(trial):
     until_fenced(trial, trial.leader, trial.power_off)
 
 
-@case(MEMBER_DEATH)
+@case(DEATH)
 def member_loses_power(trial):
     until_fenced(trial, trial.member, trial.power_off)
 
@@ -228,7 +232,7 @@ def member_link_flaps(trial):
 
 # --- a host without a slot ---
 
-@case(MEMBER_DEATH)
+@case(DEATH)
 def client_loses_power(trial: Trial) -> None:
     until_fenced(trial, trial.client, trial.power_off)
 
@@ -250,7 +254,7 @@ def hang(host: Host) -> None:
     host.set_devices("hang")
 
 
-def back_in_time(trial: Trial, host: Host, fault: Callable[[Host], None], timeout: int) -> None:
+def back_in_time(trial: Trial, host: Host, fault: Callable[[Host], None], timeout: float) -> None:
     """A host holds a lock which another host wants. Nobody may be fenced, and the leader stays."""
     trial.blame(host, fence=False)
     fault(host)
@@ -261,19 +265,29 @@ def back_in_time(trial: Trial, host: Host, fault: Callable[[Host], None], timeou
     require_same_leader(trial)
 
 
-@case(LEADER_DEATH)
+@case(DEATH)
 def leader_is_back_in_time(trial: Trial) -> None:
-    back_in_time(trial, trial.leader, trial.switch.isolate, trial.timeouts.heartbeat)
+    back_in_time(trial, trial.leader, trial.switch.isolate, min(LINK_SECONDS, trial.timeouts.heartbeat))
 
 
-@case(MEMBER_DEATH)
+@case(DEATH)
 def member_is_back_in_time(trial: Trial) -> None:
-    back_in_time(trial, trial.member, trial.switch.isolate, trial.timeouts.silence)
+    back_in_time(trial, trial.member, trial.switch.isolate, min(LINK_SECONDS, trial.timeouts.silence))
 
 
-@case(MEMBER_DEATH)
+@case(DEATH)
 def client_is_back_in_time(trial: Trial) -> None:
-    back_in_time(trial, trial.client, trial.switch.isolate, trial.timeouts.silence)
+    back_in_time(trial, trial.client, trial.switch.isolate, min(LINK_SECONDS, trial.timeouts.silence))
+
+
+@case(LEADER_PAUSE)
+def leader_daemon_is_back_in_time(trial: Trial) -> None:
+    back_in_time(trial, trial.leader, Host.freeze, trial.timeouts.heartbeat)
+
+
+@case(MEMBER_PAUSE)
+def member_daemon_is_back_in_time(trial: Trial) -> None:
+    back_in_time(trial, trial.member, Host.freeze, trial.timeouts.silence)
 
 
 @case(HALF_BROKEN)

@@ -5,6 +5,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.NumberText;
 import org.scoutfs.quorum.DeviceHealth;
+import org.scoutfs.quorum.QuorumAgent;
 import org.scoutfs.server.FenceRules;
 import org.scoutfs.server.ServerOptions;
 
@@ -22,7 +23,7 @@ public enum MountOption {
     LOG_MERGE_WAIT_TIMEOUT_MS(500, 100, 60_000, false, true, false),
     MAX_FILE_LOCKS(ServerOptions.DEFAULT_MAX_FILE_LOCKS, 1_000, 100_000_000, false, true, false),
     ORPHAN_SCAN_DELAY_MS(10_000, 100, 60_000, true, true, false),
-    QUORUM_HEARTBEAT_TIMEOUT_MS(10_000, 2_000, 60_000, false, true, false),
+    QUORUM_HEARTBEAT_TIMEOUT_MS(QuorumAgent.DEFAULT_HEARTBEAT_TIMEOUT_MS, 2_000, 60_000, false, true, false),
     SLOW_OPERATION_MS(3_000, 0, 86_400_000, false, true, false),
     QUORUM_SLOT_NR(-1, 0, 14, true, false, false),
     TCP_KEEPALIVE_TIMEOUT_MS(24_000, 3_001, Integer.MAX_VALUE, true, false, false),

@@ -33,7 +33,7 @@ final class Election {
     /** A leader moves so far beyond the term of a plain candidate, which takes three seconds to catch up. */
     static final long TERMS_AHEAD = 10;
 
-    private static final int NO_LEADER = -1;
+    static final int NO_LEADER = -1;
     private static final Logger LOG = System.getLogger("org.scoutfs.quorum");
 
     /** What the volume's other slots may be doing when a member begins. */
@@ -202,9 +202,19 @@ final class Election {
         return role != Role.LEADER && leader == NO_LEADER && !abdicated;
     }
 
+    /** The slot that this member follows, or {@link #NO_LEADER}. */
+    int leader() {
+        return leader;
+    }
+
+    /** When the last heartbeat of {@link #leader()} came. */
+    long heartbeatNanos() {
+        return heartbeatNanos;
+    }
+
     /**
-     * A member has reported that it does not lead: if it did, its resignation was lost. But a report right after a
-     * heartbeat may be from before the election, and have been overtaken.
+     * The host of a member is down, or the member has reported that it does not lead: if it did, its resignation was
+     * lost. But a report right after a heartbeat may be from before the election, and have been overtaken.
      */
     void doesNotLead(int other) {
         if (leader == other && clock.getAsLong() - heartbeatNanos > HEARTBEAT_INTERVAL_NANOS) {

@@ -60,14 +60,19 @@ final class MemberReports implements Election.Support {
     }
 
     /** Sends the reports that are due, and at once what has changed. */
-    void send(boolean leads, boolean leaderless, DeviceStalls stalls) {
+    void send(boolean leads, boolean leaderless, DeviceStalls stalls, boolean allowsHostCheck) {
         long now = clock.nanoTime();
         int hears = 0;
         for (int other = 0; other < QuorumConfig.SLOTS; other++) {
             hears |= isWithin(received[other], FRESH_NANOS, now) ? 1 << other : 0;
         }
         MemberReport own = new MemberReport(
-                hears, leads, leaderless && stalls.metadataWorks(), stalls.metadataWorks(), stalls.dataWorks());
+                hears,
+                leads,
+                leaderless && stalls.metadataWorks(),
+                stalls.metadataWorks(),
+                stalls.dataWorks(),
+                allowsHostCheck);
         for (int to = 0; to < QuorumConfig.SLOTS; to++) {
             if (to != slot && config.isPresent(to) && isDue(to, own, now)) {
                 socket.send(to, own);
@@ -87,6 +92,12 @@ final class MemberReports implements Election.Support {
 
     private static boolean isWithin(@Nullable Stamped stamped, long nanos, long now) {
         return stamped != null && now - stamped.nanos < nanos;
+    }
+
+    /** As {@link MemberReport#allowsHostCheck} in the last report of a slot, however old it is. */
+    boolean allowsHostCheck(int other) {
+        Stamped last = received[other];
+        return last != null && last.report.allowsHostCheck();
     }
 
     @Override

@@ -38,6 +38,9 @@ import org.scoutfs.host.Uninterruptibly;
  * </ul>
  */
 public final class QuorumAgent implements AutoCloseable {
+    /** Of the mount option quorum_heartbeat_timeout_ms. */
+    public static final long DEFAULT_HEARTBEAT_TIMEOUT_MS = 10_000;
+
     /** How long the agent does not look at its server and whether it is to end, at most. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -66,6 +69,7 @@ public final class QuorumAgent implements AutoCloseable {
     private final MemberReports members;
     private final LeaderFitness fitness;
     private final DeafMembers deafMembers;
+    private final HostCheck leaderHost;
 
     private volatile boolean mustMarkJoined;
     private volatile boolean leaderless;
@@ -101,6 +105,7 @@ public final class QuorumAgent implements AutoCloseable {
         this.members = new MemberReports(socket, config, slot, host.clock(), devices, outages);
         this.deafMembers = new DeafMembers(config, host.clock());
         this.fitness = new LeaderFitness(host.clock(), devices, members, server);
+        this.leaderHost = new HostCheck(host, true);
         this.status = idle();
     }
 
@@ -323,7 +328,27 @@ public final class QuorumAgent implements AutoCloseable {
             case STEP_DOWN -> server.stop();
             case ABDICATE -> election.abdicate();
         }
-        members.send(election.role() == QuorumStatus.Role.LEADER, election.isLeaderless(), stalls);
+        watchLeaderHost(election);
+        boolean leadsNow = election.role() == QuorumStatus.Role.LEADER;
+        members.send(leadsNow, election.isLeaderless(), stalls, leadsNow && server.isWithoutModule());
+    }
+
+    /** A leader whose host is down is not waited for, unless the administrator has asked for a longer timeout. */
+    private void watchLeaderHost(Election election) {
+        int leader = election.leader();
+        if (leader != Election.NO_LEADER
+                && members.allowsHostCheck(leader)
+                && heartbeatTimeoutMs.getAsLong() <= DEFAULT_HEARTBEAT_TIMEOUT_MS
+                && leaderHost.isDown(config.slot(leader), election.heartbeatNanos())
+                && members.hasMajority()
+                && !outages.isRecent()) {
+            LOG.log(
+                    Level.INFO,
+                    "the host of the leader, {0}, has not answered for {1} s",
+                    config.slot(leader).dotted(),
+                    HostCheck.DOWN_SECONDS);
+            election.doesNotLead(leader);
+        }
     }
 
     private static long maxTerm(long atLeast, QuorumBlock block) {

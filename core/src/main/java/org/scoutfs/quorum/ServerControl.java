@@ -44,6 +44,11 @@ public interface ServerControl {
         return false;
     }
 
+    /** Whether all mounts of this server are known not to be those of the kernel module. */
+    default boolean isWithoutModule() {
+        return false;
+    }
+
     default OwnMount ownMount() {
         return OwnMount.HARMLESS;
     }

@@ -172,6 +172,12 @@ public final class Server implements ServerControl {
         return running != null && running.watchdog().hasPlainMajority();
     }
 
+    @Override
+    public boolean isWithoutModule() {
+        ServerRun running = running();
+        return running != null && running.watchdog().isWithoutModule();
+    }
+
     /** Whether it leads, and a mount has greeted it and was not given up since. */
     public boolean serves(long rid) {
         ServerRun running = running();

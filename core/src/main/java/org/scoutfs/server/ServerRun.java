@@ -94,7 +94,7 @@ final class ServerRun implements ServerEvents, RecoveryTracker.Listener, AutoClo
         LogMergeService logMerge = new LogMergeService(context, this::freeMergedTrees, config.counters());
         this.reclaim = new Reclaim(context, locks, openInodes, fileLocks::remove, logTrees, srch, logMerge, mounted);
         int votesNeeded = QuorumSlots.votesNeeded(found.quorumConfig());
-        this.watchdog = new Watchdog(config, votesNeeded, network, new Watched());
+        this.watchdog = new Watchdog(config, found.quorumConfig(), network, new Watched());
         this.dataWitnesses = new DataWitnesses(
                 config, server.stamps(), term, votesNeeded > 1, server::isJoining, recovery::inProgress);
         this.farewells = new Farewells(

@@ -18,14 +18,18 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InetAddr;
 import org.scoutfs.format.MountedClient;
+import org.scoutfs.format.QuorumConfig;
 import org.scoutfs.format.wire.Command;
 import org.scoutfs.format.wire.HealthProbe;
 import org.scoutfs.format.wire.OpenInoMap;
 import org.scoutfs.format.wire.OpenInoMapArgs;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.net.Association;
 import org.scoutfs.net.ServerNetwork;
 import org.scoutfs.quorum.DeviceStalls;
+import org.scoutfs.quorum.HostCheck;
+import org.scoutfs.quorum.QuorumSlots;
 import org.scoutfs.quorum.ServerControl.OwnMount;
 
 /**
@@ -84,6 +88,8 @@ final class Watchdog {
     /** The oldest that a mount has not met, and when it was first seen. */
     private record Owed(Object token, String what, long sinceNanos) {}
 
+    private final Host host;
+    private final List<InetAddr> otherSlots;
     private final HostClock clock;
     private final FenceRules rules;
     private final FenceRequests fences;
@@ -108,16 +114,21 @@ final class Watchdog {
     private volatile boolean superseded;
 
     private volatile boolean plainMajority;
+    private volatile boolean withoutModule;
     private volatile OwnMount ownMount = OwnMount.HARMLESS;
 
-    Watchdog(ServerConfig config, int votesNeeded, ServerNetwork network, Subject subject) {
+    Watchdog(ServerConfig config, QuorumConfig quorum, ServerNetwork network, Subject subject) {
+        this.host = config.host();
+        this.otherSlots = quorum.slots().stream()
+                .filter(slot -> !slot.equals(config.address()))
+                .toList();
         this.clock = config.host().clock();
         this.rules = config.fenceRules();
         this.fences = config.fences();
         this.network = network;
         this.subject = subject;
         this.ownRid = config.rid();
-        this.votesNeeded = votesNeeded;
+        this.votesNeeded = QuorumSlots.votesNeeded(quorum);
         this.stop = new StopSignal(clock);
         this.answering = new MajorityClock(votesNeeded - 1);
         this.withMetadata = new MajorityClock(votesNeeded - 1);
@@ -167,6 +178,10 @@ final class Watchdog {
     /** Whether the members that answer probes without knowing them are a majority by themselves. */
     boolean hasPlainMajority() {
         return plainMajority;
+    }
+
+    boolean isWithoutModule() {
+        return withoutModule;
     }
 
     /** Whether a mount is silent or lacks its devices, and so cannot be counted on for a majority. */
@@ -219,6 +234,8 @@ final class Watchdog {
                                 .size()
                         >= votesNeeded;
 
+        withoutModule = votesNeeded > 1 && addresses.keySet().stream().allMatch(this::knowsProbes);
+
         // Mounts that wait for the stalled one write nothing, so their reads would pass for working devices.
         boolean testWrites = mounts.values().stream().anyMatch(WatchedMount::beginsToStall);
         if (testWrites) {
@@ -237,11 +254,12 @@ final class Watchdog {
         OwnMount ownNow = OwnMount.HARMLESS;
         for (Map.Entry<Long, InetAddr> entry : addresses.entrySet()) {
             long rid = entry.getKey();
-            WatchedMount mount = mounts.computeIfAbsent(rid, _ -> new WatchedMount(now));
+            WatchedMount mount = mounts.computeIfAbsent(rid, _ -> new WatchedMount(now, new HostCheck(host, false)));
             Owed demand = owed.get(rid);
             WatchedMount.Times times =
                     mount.elapse(withMetadata.confirmed(), step, devicesStep, demand == null ? null : demand.token);
-            String verdict = verdict(rid, times, demand, isOverdue(rid, mount, times, maxStepNanos, now), now);
+            boolean down = rid != ownRid && isHostDown(mount, entry.getValue(), times, now);
+            String verdict = verdict(rid, times, demand, isOverdue(rid, mount, times, maxStepNanos, now), down, now);
             if (demand != null) {
                 found.add(new HoldUp(
                         rid, entry.getValue(), demand.what, now - demand.sinceNanos, cause(rid, mount, now)));
@@ -344,9 +362,37 @@ final class Watchdog {
                 && answering.steadyNanos(now) >= mount.owedNanos(now) / 2 + marginNanos;
     }
 
+    private boolean knowsProbes(long rid) {
+        WatchedMount mount = mounts.get(rid);
+        return mount != null && mount.knowsProbes();
+    }
+
+    /**
+     * Whether the host of a mount is down while a majority is steadily there. An administrator who has raised the
+     * timeout gets all of it.
+     *
+     * @param peer from where the mount has connected. Firewalls are more likely to be open for the port of a slot
+     */
+    private boolean isHostDown(WatchedMount mount, InetAddr peer, WatchedMount.Times times, long now) {
+        if (!withoutModule || rules.silenceTimeoutMs().getAsLong() > FenceRules.DEFAULT_SILENCE_MS) {
+            return false;
+        }
+        InetAddr address = otherSlots.stream()
+                .filter(slot -> slot.addr() == peer.addr())
+                .findFirst()
+                .orElse(peer);
+        long owed = mount.owedNanos(now);
+        if (owed == 0) {
+            mount.hostCheck.test(address);
+        }
+        return mount.hostCheck.isDown(address, now - owed)
+                && !answering.isAfterGap(now)
+                && times.silentNanos() >= SECONDS.toNanos(HostCheck.DOWN_SECONDS - 1);
+    }
+
     /** Why the mount is to be fenced, a phrase; null if it is not. */
     private @Nullable String verdict(
-            long rid, WatchedMount.Times times, @Nullable Owed demand, boolean overdue, long now) {
+            long rid, WatchedMount.Times times, @Nullable Owed demand, boolean overdue, boolean down, long now) {
         if (!hasMajority()) {
             return null;
         }
@@ -367,6 +413,10 @@ final class Watchdog {
                         && !rules.afterDeviceOutage().getAsBoolean());
         // A mount that was away while it held nobody up may be connecting again at this moment.
         boolean wasAwaited = now - demand.sinceNanos >= Math.min(MIN_HOLD_UP_NANOS, silenceTimeoutNanos() / 4);
+        if (wasAwaited && down) {
+            return "its host has not answered for %d s, and others wait for %s"
+                    .formatted(HostCheck.DOWN_SECONDS, demand.what);
+        }
         if (canKnow && wasAwaited && overdue) {
             return "it has not answered for %d s, and others wait for %s (fence_silence_timeout_ms)"
                     .formatted(NANOSECONDS.toSeconds(times.silentNanos()), demand.what);

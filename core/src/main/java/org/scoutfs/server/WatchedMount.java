@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.format.wire.HealthProbe;
 import org.scoutfs.quorum.DeviceHealth;
+import org.scoutfs.quorum.HostCheck;
 
 /**
  * What the {@link Watchdog} knows of one mount: its last answer to a probe, and the time that counts against it. Safe
@@ -68,7 +69,10 @@ final class WatchedMount {
     @GuardedBy("this")
     private long idleNanos;
 
-    WatchedMount(long now) {
+    final HostCheck hostCheck;
+
+    WatchedMount(long now, HostCheck hostCheck) {
+        this.hostCheck = hostCheck;
         this.askedNanos = now;
     }
 

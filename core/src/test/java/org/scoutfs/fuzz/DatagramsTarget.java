@@ -18,7 +18,7 @@ final class DatagramsTarget implements FuzzTarget {
     public List<byte[]> seeds() {
         return List.of(
                 new QuorumMessage(Message.FSID, 1, QuorumMessage.Type.HEARTBEAT, 1).toBytes(),
-                new MemberReport(7, false, true, true, true).toBytes(Message.FSID, 1));
+                new MemberReport(7, false, true, true, true, false).toBytes(Message.FSID, 1));
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class ElectionTarget implements FuzzTarget {
 
     @Override
     public List<byte[]> seeds() {
-        byte[] report = new MemberReport(7, false, true, true, true).toBytes(Members.FSID, 1);
+        byte[] report = new MemberReport(7, false, true, true, true, false).toBytes(Members.FSID, 1);
         return Stream.of(QuorumMessage.Type.values())
                 .map(type -> ByteBuffer.allocate(2 * (1 + QuorumMessage.SIZE))
                         .put((byte) (SIGNED | QuorumMessage.SIZE))

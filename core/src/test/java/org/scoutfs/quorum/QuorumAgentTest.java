@@ -399,7 +399,7 @@ class QuorumAgentTest {
                         own.host.network(), members.config, 0, Members.FSID, clock, own.counters, anybody -> true)) {
                     MemberReports reports = new MemberReports(
                             socket, members.config, 0, clock, DeviceHealth.UNWATCHED, new Outages(clock));
-                    MemberReport well = new MemberReport(1, false, false, true, true);
+                    MemberReport well = new MemberReport(1, false, false, true, true, false);
                     reports.received(2, well);
                     clock.sleep(3_000_000_000L);
                     assertThat(reports.couldOthersLead(MemberReport::metadataWorks))
@@ -408,7 +408,7 @@ class QuorumAgentTest {
                     reports.received(1, well);
                     assertThat(reports.couldOthersLead(MemberReport::metadataWorks))
                             .isTrue();
-                    reports.received(2, new MemberReport(1, false, false, false, true));
+                    reports.received(2, new MemberReport(1, false, false, false, true, false));
                     assertThat(reports.couldOthersLead(MemberReport::metadataWorks))
                             .as("beside a broken one")
                             .isFalse();

@@ -3,13 +3,15 @@ package org.scoutfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.scoutfs.host.Host;
+import org.scoutfs.quorum.HostCheck;
 
 class WatchedMountTest {
     private static final long INTERVAL_NANOS = 10_000_000_000L;
 
     @Test
     void aProbeThatCouldNotBeSentIsRepeatedAtOnce() {
-        WatchedMount mount = new WatchedMount(0);
+        WatchedMount mount = new WatchedMount(0, new HostCheck(Host.system(), false));
         assertThat(mount.beginProbe(1, 0)).isTrue();
         mount.probeFailed();
         assertThat(mount.beginProbe(2, INTERVAL_NANOS)).isTrue();

@@ -64,6 +64,15 @@ enum Failure {
         return this == DEVICES_HANG || this == DEVICES_FAIL;
     }
 
+    /** Whether those who watch the host cannot tell it from one without power. The leader is also heard by UDP. */
+    boolean hidesHost(boolean ofLeader) {
+        return switch (this) {
+            case CUT_OFF, CANNOT_SEND, FLAPPING_LINK -> true;
+            case CANNOT_RECEIVE, NO_TCP, APART_FROM_LEADER -> !ofLeader;
+            default -> false;
+        };
+    }
+
     boolean hitsAll() {
         return effect == Effect.OUTAGE || this == PACKET_LOSS;
     }

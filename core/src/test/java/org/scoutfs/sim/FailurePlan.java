@@ -44,6 +44,9 @@ record FailurePlan(long seed, Setup setup, List<Episode> episodes) implements Sc
             if (failure.hitsDevicesOfOneHost()) {
                 return shortTimeouts ? 5_000 : 35_000;
             }
+            if (failure.hidesHost(ofLeader) && !shortTimeouts && modules == 0 && !moduleClient) {
+                return 5_000;
+            }
             if (ofLeader) {
                 return (shortTimeouts ? 2_000 : 10_000) - HEARTBEAT_GAPS_MILLIS;
             }

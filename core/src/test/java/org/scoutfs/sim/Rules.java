@@ -10,7 +10,11 @@ import org.scoutfs.sim.FailurePlan.Setup;
 /** What the cluster may do in one episode: whom it fences, who leads, how long healthy hosts wait. */
 final class Rules {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long HOST_DEATH_NANOS = 8 * SECOND;
+
+    /** These two hold for a host that still answers, and for any beside the kernel module. */
     private static final long LEADER_DEATH_NANOS = 12 * SECOND;
+
     private static final long MEMBER_DEATH_NANOS = 25 * SECOND;
     private static final long SHORT_DEATH_NANOS = 4 * SECOND;
     private static final long HALF_BROKEN_NANOS = 45 * SECOND;
@@ -77,6 +81,11 @@ final class Rules {
         }
         if (setup.shortTimeouts()) {
             return SHORT_DEATH_NANOS;
+        }
+        // The first episode may begin before the leader has probed its mounts and tested their hosts.
+        boolean checked = episode.number() > 0 && setup.modules() == 0 && !setup.moduleClient();
+        if (episode.failure() == Failure.POWER_LOSS && checked) {
+            return HOST_DEATH_NANOS;
         }
         return victim == leader ? LEADER_DEATH_NANOS : MEMBER_DEATH_NANOS;
     }

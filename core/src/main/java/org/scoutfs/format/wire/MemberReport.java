@@ -15,19 +15,28 @@ import org.scoutfs.format.Le;
  *  17   1  wantsElection
  *  18   1  metadataWorks
  *  19   1  dataWorks
+ *  20   1  allowsHostCheck
  *  32  32  0x534d5231
  * </pre>
  *
  * @param hears a bit for each slot whose reports it has received lately
  * @param wantsElection it has no leader, and would vote
+ * @param allowsHostCheck it leads, and may be replaced as soon as its host is down: no mount has the kernel module
  */
-public record MemberReport(int hears, boolean leads, boolean wantsElection, boolean metadataWorks, boolean dataWorks) {
+public record MemberReport(
+        int hears,
+        boolean leads,
+        boolean wantsElection,
+        boolean metadataWorks,
+        boolean dataWorks,
+        boolean allowsHostCheck) {
     private static final long MAGIC = 0x534d5231;
     private static final int HEARS = 0x7fff;
     private static final int LEADS = 1 << 16;
     private static final int WANTS_ELECTION = 1 << 17;
     private static final int METADATA_WORKS = 1 << 18;
     private static final int DATA_WORKS = 1 << 19;
+    private static final int ALLOWS_HOST_CHECK = 1 << 20;
 
     /** The report in a datagram that {@link QuorumMessage#decode} accepts; null if it is an ordinary message. */
     public static @Nullable MemberReport decode(byte[] datagram) {
@@ -40,7 +49,8 @@ public record MemberReport(int hears, boolean leads, boolean wantsElection, bool
                 (word & LEADS) != 0,
                 (word & WANTS_ELECTION) != 0,
                 (word & METADATA_WORKS) != 0,
-                (word & DATA_WORKS) != 0);
+                (word & DATA_WORKS) != 0,
+                (word & ALLOWS_HOST_CHECK) != 0);
     }
 
     public boolean hears(int slot) {
@@ -53,7 +63,8 @@ public record MemberReport(int hears, boolean leads, boolean wantsElection, bool
                 | (leads ? LEADS : 0)
                 | (wantsElection ? WANTS_ELECTION : 0)
                 | (metadataWorks ? METADATA_WORKS : 0)
-                | (dataWorks ? DATA_WORKS : 0);
+                | (dataWorks ? DATA_WORKS : 0)
+                | (allowsHostCheck ? ALLOWS_HOST_CHECK : 0);
         return new QuorumMessage(fsid, 0, QuorumMessage.Type.VOTE, from).toBytes(MAGIC << Integer.SIZE | flags);
     }
 }

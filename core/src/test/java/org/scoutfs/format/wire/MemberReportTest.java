@@ -6,14 +6,14 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class MemberReportTest {
-    private static final MemberReport REPORT = new MemberReport(0x4005, false, true, true, false);
+    private static final MemberReport REPORT = new MemberReport(0x4005, false, true, true, false, true);
 
     @Test
     void standsInTheVersionOfAVoteOfTermZero() {
         byte[] datagram = REPORT.toBytes(7, 2);
         assertThat(QuorumMessage.decode(datagram, datagram.length))
                 .isEqualTo(new QuorumMessage(7, 0, QuorumMessage.Type.VOTE, 2));
-        assertThat(HexFormat.of().formatHex(datagram, 8, 16)).isEqualTo("0540060031524d53");
+        assertThat(HexFormat.of().formatHex(datagram, 8, 16)).isEqualTo("0540160031524d53");
         assertThat(MemberReport.decode(datagram)).isEqualTo(REPORT);
     }
 

@@ -107,6 +107,7 @@ def embedded() -> None:
 def parts(before: list[str]) -> dict[str, Callable[[], None]]:
     return {
         "peers": lambda: tables("bench/peers.sh", *before),
+        "sharing": lambda: tables("bench/sharing.sh"),
         "streams": lambda: tables("bench/streams.sh", *before),
         "latency": lambda: tables("bench/streams.sh", "--latency-us", "1000", "--mib", "512", "--columns", "relay,scoutfs"),
         "archive": archive,

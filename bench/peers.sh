@@ -18,6 +18,7 @@
 set -euo pipefail
 
 source "$(dirname -- "${BASH_SOURCE[0]}")/private.sh"
+source "$root/bench/others.sh"
 
 rounds=21 files=2000 tree=1500 mib=256 seconds=0.25 limit=1200 install=1 clusters=1 passing=1 before=
 arguments=("$@")
@@ -51,31 +52,8 @@ if [[ -n $clusters ]]; then
     needed+=(glusterd:glusterfs-server mfsmaster:moosefs-master mfschunkserver:moosefs-chunkserver mfsmount:moosefs-client)
 fi
 
-# Packages may start their services at once; these must not, so a policy forbids it meanwhile.
-install_missing() {
-    local pair missing=() policy=/usr/sbin/policy-rc.d made=
-    for pair in "${needed[@]}"; do
-        [[ -e ${pair%%:*} ]] || type -P "${pair%%:*}" > /dev/null || missing+=("${pair#*:}")
-    done
-    ((${#missing[@]})) || return 0
-    if ! type -P apt-get > /dev/null; then
-        echo "not installed, for lack of apt-get: ${missing[*]}" >&2
-        return 0
-    fi
-    echo "installing ${missing[*]}" >&2
-    if [[ ! -e $policy ]]; then
-        printf '#!/bin/sh\nexit 101\n' > "$policy"
-        chmod 755 "$policy"
-        made=1
-    fi
-    export DEBIAN_FRONTEND=noninteractive
-    { apt-get update -qq && apt-get install -qq -y --no-install-recommends "${missing[@]}"; } > /dev/null ||
-        echo "could not install ${missing[*]}" >&2
-    [[ -z $made ]] || rm -f "$policy"
-}
-
 if [[ -z $work && -n $install && $EUID == 0 ]]; then
-    install_missing
+    install_missing "${needed[@]}"
 fi
 enter_private "$limit" "${arguments[@]}"
 if [[ -n $clusters ]]; then
@@ -88,20 +66,6 @@ fi
 
 contenders=("ext4=$work/ext4")
 slow=()
-
-left_out() {
-    echo "left out: $1: $2" >&2
-}
-
-# Whether something is mounted on $1, within 10 seconds.
-appears() {
-    local try
-    for ((try = 0; try < 100; try++)); do
-        mountpoint -q "$1" && return
-        sleep 0.1
-    done
-    return 1
-}
 
 passthrough() {
     local source=/usr/share/doc/libfuse3-dev/examples/passthrough_ll.c flags
@@ -151,56 +115,6 @@ glusterfs() {
     fi
 }
 
-# The master refuses loopback addresses, so it gets one that is for documentation. It exists in this namespace alone, which has no way out.
-moosefs() {
-    local address=192.0.2.1 dir=$work/moosefs-server program
-    for program in mfsmaster mfschunkserver mfsmount; do
-        if ! type -P "$program" > /dev/null; then
-            left_out MooseFS "needs $program"
-            return
-        fi
-    done
-    mkdir -p "$dir/master" "$dir/chunks" "$work/ext4/moosefs" "$work/moosefs"
-    cp /var/lib/mfs/metadata.mfs.empty "$dir/master/metadata.mfs"
-    echo '* / rw,alldirs,maproot=0' > "$dir/exports"
-    echo "$work/ext4/moosefs" > "$dir/disks"
-    : > "$dir/topology"
-    cat > "$dir/master.cfg" << END
-WORKING_USER = root
-WORKING_GROUP = root
-DATA_PATH = $dir/master
-EXPORTS_FILENAME = $dir/exports
-TOPOLOGY_FILENAME = $dir/topology
-END
-    cat > "$dir/chunks.cfg" << END
-WORKING_USER = root
-WORKING_GROUP = root
-DATA_PATH = $dir/chunks
-HDD_CONF_FILENAME = $dir/disks
-MASTER_HOST = $address
-CSSERV_LISTEN_HOST = $address
-END
-    if {
-        ip address add "$address/32" dev lo
-        mfsmaster -c "$dir/master.cfg" start
-        mfschunkserver -c "$dir/chunks.cfg" start
-        for ((try = 0; try < 100; try++)); do
-            mfsmount "$work/moosefs" -H "$address" && break
-            sleep 0.1
-        done
-        # until a chunk server has come there is no room for data
-        for ((try = 0; try < 200; try++)); do
-            dd if=/dev/zero of="$work/moosefs/ready" bs=4k count=1 conv=fsync status=none && break
-            sleep 0.1
-        done
-        rm "$work/moosefs/ready"
-    } > "$dir/log" 2>&1 && appears "$work/moosefs"; then
-        slow+=("moosefs=$work/moosefs")
-    else
-        left_out MooseFS "$(grep -v '^$' "$dir/log" | tail -n 1)"
-    fi
-}
-
 # A volume of its own, named $1, made and mounted by the command $2 with the options $3 and the port $4.
 another() {
     loop "$1_meta" 64G
@@ -219,7 +133,9 @@ if [[ -n $passing ]]; then
 fi
 if [[ -n $clusters ]]; then
     glusterfs
-    moosefs
+    if moosefs "$work/moosefs"; then
+        slow+=("moosefs=$work/moosefs")
+    fi
 fi
 ours=("scoutfs=$work/scoutfs")
 another scoutfs_again "$scoutfs" "" 42004

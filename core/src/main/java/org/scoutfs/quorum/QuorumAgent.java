@@ -215,7 +215,9 @@ public final class QuorumAgent implements AutoCloseable {
                     deafMembers.asked(received.from());
                 }
                 if (mustMarkJoined && !leaving && !forced) {
-                    mustMarkJoined = !ownBlock.tryMarkJoined();
+                    try (var _ = heartbeatsMeanwhile()) {
+                        mustMarkJoined = !ownBlock.tryMarkJoined();
+                    }
                 }
                 if (received != null
                         && received.type() == QuorumMessage.Type.HEARTBEAT
@@ -299,6 +301,16 @@ public final class QuorumAgent implements AutoCloseable {
             outages.noteDevice(devices.timeoutNanos());
         }
         return written;
+    }
+
+    /** Returns null unless the own server serves. The others then elect another when the device timeout is over. */
+    private @Nullable HeartbeatsMeanwhile heartbeatsMeanwhile() {
+        long term = status.term();
+        if (!status.isLeader() || server.state() != ServerControl.State.UP) {
+            return null;
+        }
+        long nanos = devices.timeoutNanos() - TimeUnit.MILLISECONDS.toNanos(heartbeatTimeoutMs.getAsLong());
+        return new HeartbeatsMeanwhile(host, nanos, () -> new Effects().sendToAll(QuorumMessage.Type.HEARTBEAT, term));
     }
 
     /** Reports to the other members, notes outages, and gives up the lead if this host cannot do its part. */
@@ -475,7 +487,9 @@ public final class QuorumAgent implements AutoCloseable {
 
         @Override
         public boolean record(QuorumBlockEvent event, long term) throws FsException {
-            return QuorumAgent.this.record(event, term);
+            try (var _ = event == QuorumBlockEvent.FENCE ? heartbeatsMeanwhile() : null) {
+                return QuorumAgent.this.record(event, term);
+            }
         }
 
         @Override

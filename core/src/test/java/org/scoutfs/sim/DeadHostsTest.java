@@ -36,6 +36,16 @@ class DeadHostsTest {
         assertThat(plan.carryOut(Scenario.SILENT).finding()).isNull();
     }
 
+    /** With this seed the device begins to hang while the new leader writes its quorum block. */
+    @Test
+    void aLeaderThatWaitsForItsQuorumBlockKeepsTheDeviceTimeout() throws Exception {
+        assertThat(FailurePlan.of(9_700_082)
+                        .only(number -> number == 0)
+                        .carryOut(Scenario.SILENT)
+                        .finding())
+                .isNull();
+    }
+
     @Test
     void aRaisedTimeoutHoldsForADeadLeaderToo() throws Exception {
         try (Cluster cluster = new Cluster(seed, 3)) {

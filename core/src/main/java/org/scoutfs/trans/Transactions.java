@@ -158,7 +158,13 @@ public final class Transactions implements LockTransactions {
         for (; ; ) {
             long seq = transSeq;
             if (enter(mine, allocating)) {
-                quiet.entered(transSeq);
+                try {
+                    quiet.entered(transSeq);
+                } catch (RuntimeException e) {
+                    // The next commit would wait for this thread for ever.
+                    release(mine);
+                    throw e;
+                }
                 return mine;
             }
             holdWaits.increment();

@@ -23,7 +23,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * thread-safe.
  */
 public final class CommittedChanges implements VolumeChanges, AutoCloseable {
-    private final Host host;
+    private final Runnable afterClose;
     private final BlockDevice meta;
     private final CommittedCatalog catalog;
     private boolean closed;
@@ -31,16 +31,17 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
     /**
      * Reads the volume on a metadata device.
      *
-     * @param host is closed with this object, like the device; both are also closed if this constructor fails
+     * @param meta is closed with this object, and also if this constructor fails
+     * @param afterClose is run then
      */
-    CommittedChanges(Host host, BlockDevice meta) throws FsException, IOException {
-        this.host = host;
+    CommittedChanges(Host host, BlockDevice meta, Runnable afterClose) throws FsException, IOException {
+        this.afterClose = afterClose;
         this.meta = meta;
         try {
             this.catalog = new CommittedCatalog(host, meta);
         } catch (FsException e) {
             meta.close();
-            host.close();
+            afterClose.run();
             throw e;
         }
     }
@@ -54,7 +55,7 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
         Path device = MountedDevices.at(directory).metaDevice();
         Host host = Host.system();
         try {
-            return new CommittedChanges(host, FileDevice.open(device, Access.READ_ONLY, Sharing.SHARED));
+            return new CommittedChanges(host, FileDevice.open(device, Access.READ_ONLY, Sharing.SHARED), host::close);
         } catch (DeviceException e) {
             host.close();
             throw DeviceErrors.notOpened("metadata device", device, e);
@@ -97,7 +98,7 @@ public final class CommittedChanges implements VolumeChanges, AutoCloseable {
             closed = true;
             catalog.close();
             meta.close();
-            host.close();
+            afterClose.run();
         }
     }
 }

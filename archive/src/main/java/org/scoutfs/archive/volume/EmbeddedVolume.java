@@ -306,7 +306,7 @@ public final class EmbeddedVolume implements Volume {
 
     @Override
     public CommittedChanges changes() throws FsException, IOException {
-        return new CommittedChanges(host, meta.open());
+        return new CommittedChanges(host, meta.open(), () -> {});
     }
 
     @Override

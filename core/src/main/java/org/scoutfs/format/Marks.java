@@ -14,6 +14,9 @@ public final class Marks {
     public static final String INDEX = "scoutfs.hide.indx.mark.";
     public static final String TOTAL = "scoutfs.hide.totl.mark.";
 
+    /** Has the offset at which a program waits for contents on tape. */
+    public static final String AWAITED_BYTE = PLAIN + "awaited";
+
     private static final String RECORDS = "scoutfs.hide.archive";
 
     private Marks() {}
@@ -30,6 +33,13 @@ public final class Marks {
 
     public static boolean isMark(String name) {
         return name.startsWith(PLAIN) || name.startsWith(INDEX) || name.startsWith(TOTAL);
+    }
+
+    /** Whether this mark tells the agent with the tape drives that a program waits. */
+    public static boolean isOfWaitingProgram(byte[] name) {
+        String text = new String(name, ISO_8859_1);
+        IndexMark request = IndexMark.Kind.STAGE.parse(text);
+        return request == null ? text.equals(AWAITED_BYTE) : request.low() == IndexMark.AWAITED;
     }
 
     /** Whether a change of an attribute leaves the ctime alone: that of a mark, or of a record of the archive. */

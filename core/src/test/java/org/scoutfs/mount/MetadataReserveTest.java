@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Marks;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
@@ -48,6 +49,8 @@ class MetadataReserveTest {
 
                 vfs.setxattr(ROOT, Vfs.ROOT_INO, MARK, VALUE, 0, false);
                 vfs.setxattr(ROOT, Vfs.ROOT_INO, Cluster.name("scoutfs.hide.archive.catalog"), VALUE, 0, false);
+                assertIsFull(() -> vfs.setxattr(ROOT, ino, request(1), new byte[0], 0, false));
+                vfs.setxattr(ROOT, ino, request(IndexMark.AWAITED), new byte[0], 0, false);
                 StageSource source = StageSource.of(MemorySegment.ofArray(contents));
                 vfs.archiveFiles().stage(file, version, 0, contents.length, source);
 
@@ -57,6 +60,10 @@ class MetadataReserveTest {
                 vfs.syncfs();
             });
         }
+    }
+
+    private static byte[] request(long order) {
+        return Cluster.name(new IndexMark(IndexMark.Kind.STAGE, 0, order).name());
     }
 
     private static void assertIsFull(ThrowingCallable change) {

@@ -142,14 +142,6 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             ofStore(store, nowSeconds)
                     .forEach(problem -> found.add(owner == null ? problem : problem.forMount(owner.mountPoint())));
         }
-        if (mounts.stream().anyMatch(mount -> mount.isUp() && mount.figure("metadata_full") != 0)) {
-            found.replaceAll(problem -> problem.alert.equals(Alert.ARCHIVE_STOPPED.alertName())
-                    ? problem.withAdvice(
-                            problem.urgent,
-                            "first make room on the metadata device: a running agent"
-                                    + " gives up its work while that is full")
-                    : problem);
-        }
         scrubs.forEach(scrub -> ofScrub(scrub, found));
         found.sort((a, b) -> Boolean.compare(b.urgent, a.urgent));
         return found;

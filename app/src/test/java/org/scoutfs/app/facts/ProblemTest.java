@@ -237,19 +237,6 @@ class ProblemTest {
     }
 
     @Test
-    void anAgentIsNotCalledDeadWhileTheMetadataDeviceIsFull() throws Exception {
-        mount("f.a.r.a", "127.0.0.1:42000", "metadata_full 1\n", SOUND_VOLUME);
-        StoreFacts store = new StoreFacts(
-                "/cold",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, null, Rates.NONE, null),
-                null,
-                null);
-
-        assertThat(Problem.of(readMounts(), List.of(store), 0).getLast().advice())
-                .startsWith("first make room on the metadata device");
-    }
-
-    @Test
     void aTimeoutOfACommandOrAnAgentIsCalledATimeout() {
         for (String reason : List.of(
                 "/cold does not answer in time",

@@ -26,7 +26,7 @@ final class LoadRequests {
      * The name of the mark that holds the offset at which a program waits. It is set and removed with that program's
      * stage request.
      */
-    static final String AWAITED_BYTE = Marks.PLAIN + "awaited";
+    static final String AWAITED_BYTE = Marks.AWAITED_BYTE;
 
     static final long PROGRAM = IndexMark.AWAITED;
     static final long NO_PROGRAM = 1;

@@ -259,12 +259,20 @@ public final class Xattrs implements ExtendedAttributes {
             LockRange zoneRange = effects.zone();
             ClusterLock zone = zoneRange == null ? null : m.lockZone(zoneRange);
             m.expect(inode, false);
-            // The agents keep roles and positions in a few attributes of the root, also while the metadata device is
-            // full.
-            m.hold(value != null && !(inode.ino() == VolumeLayout.ROOT_INO && Marks.keepsCtime(name)));
+            m.hold(value != null && !takesReserve(inode, name));
             change(m, inode, name, value, flags, kind, effects, zone);
             return true;
         }
+    }
+
+    /** Recalls go on while the metadata device is full. The agents keep their roles in a few attributes of the root. */
+    private boolean takesReserve(Inode inode, byte[] name) {
+        if (!fs.transactions().isMetaLow()) {
+            return false;
+        }
+        return inode.ino() == VolumeLayout.ROOT_INO
+                ? Marks.keepsCtime(name)
+                : Marks.isOfWaitingProgram(name) && fs.transactions().takesReserveForRecall();
     }
 
     /** What a kernel checks before it asks a file system. */

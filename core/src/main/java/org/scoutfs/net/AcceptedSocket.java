@@ -1,5 +1,6 @@
 package org.scoutfs.net;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -73,6 +74,8 @@ final class AcceptedSocket {
             server.counters.recvInvalidMessage.increment();
             link.shut("impossible message: " + e.getMessage());
         } catch (IOException e) {
+            // Members connect and close to see whether this host answers.
+            expected |= peer == null && e instanceof EOFException;
             link.shut(String.valueOf(e.getMessage()));
         } finally {
             link.close("done");

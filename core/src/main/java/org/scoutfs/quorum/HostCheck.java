@@ -66,19 +66,17 @@ public final class HostCheck {
     @GuardedBy("this")
     private boolean trying;
 
-    /** @param open the address is known to be open in firewalls; else {@link #test} has to show that */
-    public HostCheck(Host host, boolean open) {
+    public HostCheck(Host host) {
         long now = host.clock().nanoTime();
         this.host = host;
-        this.answersUsually = open;
         this.nextTestNanos = now;
         this.unansweredNanos = now;
         this.aliveNanos = now;
     }
 
     /** The mount is well: finds out, once a minute, whether its host answers at this address. */
-    public synchronized void test(InetAddr address) {
-        long now = host.clock().nanoTime();
+    @GuardedBy("this")
+    private void test(InetAddr address, long now) {
         if (now - nextTestNanos >= 0) {
             nextTestNanos = now + TEST_INTERVAL_NANOS;
             host.threads().virtual("host-check", () -> tested(attempt(address)));
@@ -97,12 +95,15 @@ public final class HostCheck {
 
     /**
      * Returns whether the host has answered nothing for {@link #DOWN_SECONDS}. One answer shows that it lives, for the
-     * rest of that silence. The caller asks at least once a second while the silence lasts.
+     * rest of that silence. The caller asks at least once a second, also while the mount is well.
      *
      * @param silentSinceNanos since when the mount has been silent
      */
     public synchronized boolean isDown(InetAddr address, long silentSinceNanos) {
         long now = host.clock().nanoTime();
+        if (now - silentSinceNanos < ATTEMPT_NANOS) {
+            test(address, now);
+        }
         if (!answersUsually || now - silentSinceNanos < SILENT_NANOS || aliveNanos - silentSinceNanos > 0) {
             return false;
         }

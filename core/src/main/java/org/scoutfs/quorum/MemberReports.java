@@ -94,10 +94,13 @@ final class MemberReports implements Election.Support {
         return stamped != null && now - stamped.nanos < nanos;
     }
 
-    /** As {@link MemberReport#allowsHostCheck} in the last report of a slot, however old it is. */
-    boolean allowsHostCheck(int other) {
-        Stamped last = received[other];
-        return last != null && last.report.allowsHostCheck();
+    /**
+     * As {@link MemberReport#allowsHostCheck} of a leader, at its last heartbeat. An older report may be that of a
+     * mount whose slot the kernel module has now.
+     */
+    boolean allowsHostCheck(int leader, long heartbeatNanos) {
+        Stamped last = received[leader];
+        return last != null && isWithin(last, FRESH_NANOS, heartbeatNanos) && last.report.allowsHostCheck();
     }
 
     @Override

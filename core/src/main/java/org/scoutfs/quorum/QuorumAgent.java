@@ -2,6 +2,7 @@ package org.scoutfs.quorum;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,7 +70,7 @@ public final class QuorumAgent implements AutoCloseable {
     private final MemberReports members;
     private final LeaderFitness fitness;
     private final DeafMembers deafMembers;
-    private final HostCheck leaderHost;
+    private final HostCheck[] slotHosts = new HostCheck[QuorumConfig.SLOTS];
 
     private volatile boolean mustMarkJoined;
     private volatile boolean leaderless;
@@ -105,7 +106,7 @@ public final class QuorumAgent implements AutoCloseable {
         this.members = new MemberReports(socket, config, slot, host.clock(), devices, outages);
         this.deafMembers = new DeafMembers(config, host.clock());
         this.fitness = new LeaderFitness(host.clock(), devices, members, server);
-        this.leaderHost = new HostCheck(host, true);
+        Arrays.setAll(slotHosts, _ -> new HostCheck(host));
         this.status = idle();
     }
 
@@ -348,10 +349,12 @@ public final class QuorumAgent implements AutoCloseable {
     /** A leader whose host is down is not waited for, unless the administrator has asked for a longer timeout. */
     private void watchLeaderHost(Election election) {
         int leader = election.leader();
-        if (leader != Election.NO_LEADER
-                && members.allowsHostCheck(leader)
-                && heartbeatTimeoutMs.getAsLong() <= DEFAULT_HEARTBEAT_TIMEOUT_MS
-                && leaderHost.isDown(config.slot(leader), election.heartbeatNanos())
+        if (leader == Election.NO_LEADER
+                || !members.allowsHostCheck(leader, election.heartbeatNanos())
+                || heartbeatTimeoutMs.getAsLong() > DEFAULT_HEARTBEAT_TIMEOUT_MS) {
+            return;
+        }
+        if (slotHosts[leader].isDown(config.slot(leader), election.heartbeatNanos())
                 && members.hasMajority()
                 && !outages.isRecent()) {
             LOG.log(

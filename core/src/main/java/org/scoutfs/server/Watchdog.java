@@ -254,7 +254,7 @@ final class Watchdog {
         OwnMount ownNow = OwnMount.HARMLESS;
         for (Map.Entry<Long, InetAddr> entry : addresses.entrySet()) {
             long rid = entry.getKey();
-            WatchedMount mount = mounts.computeIfAbsent(rid, _ -> new WatchedMount(now, new HostCheck(host, false)));
+            WatchedMount mount = mounts.computeIfAbsent(rid, _ -> new WatchedMount(now, new HostCheck(host)));
             Owed demand = owed.get(rid);
             WatchedMount.Times times =
                     mount.elapse(withMetadata.confirmed(), step, devicesStep, demand == null ? null : demand.token);
@@ -381,11 +381,7 @@ final class Watchdog {
                 .filter(slot -> slot.addr() == peer.addr())
                 .findFirst()
                 .orElse(peer);
-        long owed = mount.owedNanos(now);
-        if (owed == 0) {
-            mount.hostCheck.test(address);
-        }
-        return mount.hostCheck.isDown(address, now - owed)
+        return mount.hostCheck.isDown(address, now - mount.owedNanos(now))
                 && !answering.isAfterGap(now)
                 && times.silentNanos() >= SECONDS.toNanos(HostCheck.DOWN_SECONDS - 1);
     }

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -32,6 +33,8 @@ public final class SimulatedNetwork {
     final ReentrantLock lock = new ReentrantLock();
     final VirtualClock clock;
     volatile boolean backoff;
+
+    private final Set<Integer> firewalls = ConcurrentHashMap.newKeySet();
 
     // all below is guarded by lock
     private final HostRandom random;
@@ -156,6 +159,11 @@ public final class SimulatedNetwork {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** A firewall on this host drops attempts to connect from now on. Connections that exist go on. */
+    public void dropNewConnections(int ipv4) {
+        firewalls.add(ipv4);
     }
 
     /** As {@link #crash}, but the host sends and answers nothing, not even a reset, until {@link #powerOn}. */
@@ -359,7 +367,9 @@ public final class SimulatedNetwork {
                 // a lost or unanswered request is sent again; without backoff an open path is noticed at once
                 while (true) {
                     long now = clock.nanoTime();
-                    boolean open = !isBlocked(hostIpv4, key.ipv4()) && !isBlocked(key.ipv4(), hostIpv4);
+                    boolean open = !isBlocked(hostIpv4, key.ipv4())
+                            && !isBlocked(key.ipv4(), hostIpv4)
+                            && !firewalls.contains(key.ipv4());
                     SimulatedListener listener = listeners.get(key);
                     if (open && now >= answered && listener == null) {
                         throw new ConnectException("Connection refused: " + remote);

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.block.MetaDevice;
 import org.scoutfs.block.QuorumBlockFile;
 import org.scoutfs.device.Seeds;
@@ -61,12 +63,17 @@ class HalfBrokenHostTest {
         assertThat(cluster.fenced).isEmpty();
     }
 
-    @Test
-    void silentMemberIsFencedSoonerIfItHoldsOthersUp() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void silentMemberIsFencedSoonerIfItHoldsOthersUp(boolean hostAnswers) throws Exception {
         takeRoot(member);
-        cutOff(member);
+        if (hostAnswers) {
+            member.pause();
+        } else {
+            cutOff(member);
+        }
         AtomicBoolean done = create(third);
-        cluster.advanceSeconds(19);
+        cluster.advanceSeconds(hostAnswers ? 19 : 5);
         assertThat(cluster.fenced).isEmpty();
         cluster.advanceSeconds(3);
         assertOnlyFenced(member);

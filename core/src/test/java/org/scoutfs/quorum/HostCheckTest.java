@@ -13,7 +13,7 @@ class HostCheckTest {
     private static final InetAddr OTHER = InetAddr.parse("10.0.0.2", 42000);
 
     private final Simulation simulation = new Simulation(1);
-    private final HostCheck check = new HostCheck(simulation.host(OWN.addr()), false);
+    private final HostCheck check = new HostCheck(simulation.host(OWN.addr()));
 
     @AfterEach
     void close() {
@@ -45,7 +45,7 @@ class HostCheckTest {
 
     private void testFor(int seconds) {
         for (int step = 0; step < 2 * seconds; step++) {
-            check.test(OTHER);
+            assertThat(check.isDown(OTHER, simulation.clock().nanoTime())).isFalse();
             simulation.advance(STEP_NANOS);
         }
     }

@@ -387,6 +387,29 @@ class QuorumAgentTest {
         }
     }
 
+    /** The server of the kernel module would stop at the connection of a host check. */
+    @Test
+    void leaderThatSendsNoReportsInheritsNoHostCheck() throws Exception {
+        try (Members members = new Members(SEED, 3)) {
+            Member own = members.start(0, 100);
+            members.close(own);
+            HostClock clock = own.host.clock();
+            members.simulation.run(() -> {
+                try (QuorumSocket socket = QuorumSocket.bind(
+                        own.host.network(), members.config, 0, Members.FSID, clock, own.counters, anybody -> true)) {
+                    MemberReports reports = new MemberReports(
+                            socket, members.config, 0, clock, DeviceHealth.UNWATCHED, new Outages(clock));
+                    reports.received(1, new MemberReport(1, true, false, true, true, true));
+                    long lastHeartbeat = clock.nanoTime();
+                    clock.sleep(6_000_000_000L);
+
+                    assertThat(reports.allowsHostCheck(1, lastHeartbeat)).isTrue();
+                    assertThat(reports.allowsHostCheck(1, clock.nanoTime())).isFalse();
+                }
+            });
+        }
+    }
+
     /** The third slot has gone back to a release that sends no reports, and would vote. */
     @Test
     void memberThatHasStoppedReportingCountsForTheNextLeader() throws Exception {

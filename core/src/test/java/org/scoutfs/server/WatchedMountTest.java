@@ -11,7 +11,7 @@ class WatchedMountTest {
 
     @Test
     void aProbeThatCouldNotBeSentIsRepeatedAtOnce() {
-        WatchedMount mount = new WatchedMount(0, new HostCheck(Host.system(), false));
+        WatchedMount mount = new WatchedMount(0, new HostCheck(Host.system()));
         assertThat(mount.beginProbe(1, 0)).isTrue();
         mount.probeFailed();
         assertThat(mount.beginProbe(2, INTERVAL_NANOS)).isTrue();

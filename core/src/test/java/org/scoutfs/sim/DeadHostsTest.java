@@ -47,6 +47,26 @@ class DeadHostsTest {
     }
 
     @Test
+    void aPausedLeaderBehindAFirewallKeepsItsTimeout() throws Exception {
+        try (Cluster cluster = new Cluster(seed, 3)) {
+            List<Node> nodes = List.of(cluster.member(0), cluster.member(1), cluster.member(2));
+            cluster.mountAll(nodes);
+            cluster.simulation.advance(TimeUnit.SECONDS.toNanos(3));
+            Node leader = nodes.stream().filter(Node::leads).findAny().orElseThrow();
+            cluster.simulation.net().dropNewConnections(leader.address());
+            cluster.simulation.advance(TimeUnit.SECONDS.toNanos(66));
+
+            leader.pause();
+            cluster.simulation.advance(TimeUnit.SECONDS.toNanos(9));
+            leader.wake();
+
+            cluster.simulation.advance(TimeUnit.SECONDS.toNanos(5));
+            assertThat(cluster.fenced).isEmpty();
+            assertThat(leader.leads()).isTrue();
+        }
+    }
+
+    @Test
     void aRaisedTimeoutHoldsForADeadLeaderToo() throws Exception {
         try (Cluster cluster = new Cluster(seed, 3)) {
             String raised = ",quorum_heartbeat_timeout_ms=20000";

@@ -104,9 +104,13 @@ class HungDevicesTest {
     @Test
     void leaderWithoutAMajorityReportsIt() throws Exception {
         try (StallWatch watch = new StallWatch(leader.get(), List::of, leader.host)) {
-            nodes.stream()
-                    .filter(node -> !node.equals(leader))
-                    .forEach(node -> cluster.simulation.net().partition(leader.address(), node.address()));
+            // Two members that reach each other would have the leader fenced by then.
+            for (int i = 0; i < nodes.size(); i++) {
+                cluster.simulation
+                        .net()
+                        .partition(
+                                nodes.get(i).address(), nodes.get((i + 1) % 3).address());
+            }
             advanceSeconds(8);
 
             assertThat(watch.text()).startsWith("majority ");

@@ -114,10 +114,24 @@ public final class FileSizes {
             long since = groups.now();
             Attributes now = vfs.getattr(ino);
             if (Modes.isRegular(now.mode())) {
-                grow(ino, file, now.size(), since, true);
+                growAfterChange(ino, file, now.size(), since);
             }
         } catch (FsException ignored) {
             // The file is deleted, its writer is being killed, or the mount ends. The next page brings the size.
+        }
+    }
+
+    private void growAfterChange(long ino, KernelSize file, long sizeBytes, long since) {
+        file.lock.lock();
+        try {
+            if (file.assumed) {
+                // An open during the change has taken the new size for the one that the kernel knows.
+                file.assumed = false;
+                file.leastBytes = 0;
+            }
+            grow(ino, file, sizeBytes, since, true);
+        } finally {
+            file.lock.unlock();
         }
     }
 
@@ -324,6 +338,7 @@ public final class FileSizes {
                 }
                 file.isStuck = () -> !message.await(clock, 0);
             }
+            file.assumed |= !send;
             file.leastBytes = Math.max(file.leastBytes, sizeBytes);
             file.mostBytes = Math.max(file.mostBytes, sizeBytes);
             return true;

@@ -1,5 +1,6 @@
 package org.scoutfs.fuse.cache;
 
+import static org.scoutfs.fuse.cache.KernelGroup.ACLS;
 import static org.scoutfs.fuse.cache.KernelGroup.ATTRIBUTES;
 import static org.scoutfs.fuse.cache.KernelGroup.LISTING;
 import static org.scoutfs.fuse.cache.KernelGroup.NAMES;
@@ -148,7 +149,7 @@ public final class KernelCache implements CacheOwner {
         // 3. No page that a mapping can store into is filled from here on: it would be dirty when the lock has gone.
         // The notes are taken before the wait: a READ that is still in flight after it keeps its note for step 10.
         group.enter(State.DROPPING);
-        List<Known> known = keepReadable ? List.of() : group.takeAll(ATTRIBUTES | PAGES | NAMES | LISTING);
+        List<Known> known = keepReadable ? List.of() : group.takeAll(ATTRIBUTES | ACLS | PAGES | NAMES | LISTING);
         replies.awaitWindows();
 
         // 4. If the lock stays readable, only such pages have to go. Dirty ones are written back first (P4).
@@ -161,7 +162,7 @@ public final class KernelCache implements CacheOwner {
 
         // 5. Else everything goes. Attributes come first, once their callers have them: these messages cannot block
         // (A1, A2).
-        dropAttributes(with(known, ATTRIBUTES));
+        dropAttributes(with(known, ATTRIBUTES | ACLS));
 
         // 6. Pages (P1). What they had dirty has to be in the file while the lock still allows that.
         pages.drop(with(known, PAGES));
@@ -231,11 +232,11 @@ public final class KernelCache implements CacheOwner {
         CallerThread.beforeBlocking();
         replies.overtake(view -> changes.getOrDefault(view.node(), false));
         SortedMap<Long, Long> flags = new TreeMap<>();
-        changes.forEach(
-                (ino, contents) -> flags.put(ino, contents ? ATTRIBUTES | PAGES | NAMES | LISTING : ATTRIBUTES));
-        List<Known> known = outdate(flags, ATTRIBUTES);
+        changes.forEach((ino, contents) ->
+                flags.put(ino, contents ? ATTRIBUTES | ACLS | PAGES | NAMES | LISTING : ATTRIBUTES | ACLS));
+        List<Known> known = outdate(flags, ATTRIBUTES | ACLS);
         known.forEach(one -> sizes.changed(one.ino()));
-        inodes.prune(with(known, ATTRIBUTES));
+        inodes.prune(with(known, ATTRIBUTES | ACLS));
     }
 
     /**
@@ -245,7 +246,7 @@ public final class KernelCache implements CacheOwner {
     public void dropDirectory(long ino) {
         if (!notifier.isClosed()) {
             CallerThread.beforeBlocking();
-            outdate(Map.of(ino, ATTRIBUTES | NAMES | LISTING), 0);
+            outdate(Map.of(ino, ATTRIBUTES | ACLS | NAMES | LISTING), 0);
         }
     }
 
@@ -292,7 +293,7 @@ public final class KernelCache implements CacheOwner {
                 LongStream.of(withNames).mapToObj(groups::of).distinct().toList();
         waited.forEach(KernelGroup::wantNames);
         replies.awaitWindows();
-        dropAttributes(with(known, ATTRIBUTES));
+        dropAttributes(with(known, ATTRIBUTES | ACLS));
         pages.drop(with(known, PAGES));
         awaitCallers(withNames);
         leases.awaitExpiry(waited);

@@ -34,7 +34,7 @@ public final class KernelGroup {
     /** The kernel may have pages of this file. */
     public static final long PAGES = 1L << 62;
 
-    /** It may have attributes of this inode with a timeout, or ACLs. */
+    /** It may have attributes of this inode with a timeout. */
     public static final long ATTRIBUTES = 1L << 61;
 
     /** It may have a listing of this directory. */
@@ -46,7 +46,10 @@ public final class KernelGroup {
     /** Its listing of this directory may lack the end. */
     public static final long UNFINISHED = 1L << 58;
 
-    private static final long LOOKUPS = UNFINISHED - 1;
+    /** It may have ACLs of this inode, which go with the attributes. */
+    public static final long ACLS = 1L << 57;
+
+    private static final long LOOKUPS = ACLS - 1;
     private static final long NEVER = Long.MIN_VALUE;
 
     /** After a change of hands a group is contended for the calm time, and shared for so many times as long. */
@@ -160,7 +163,7 @@ public final class KernelGroup {
 
     /** Counts lookups that a predecessor has given, with all that it may have given besides. */
     synchronized void inherit(long ino, long lookups, long sinceNanos) {
-        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | LISTING | UNFINISHED | NAMES);
+        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | ACLS | LISTING | UNFINISHED | NAMES);
         namesLastUntil(sinceNanos + rules.nameNanos);
     }
 

@@ -62,7 +62,7 @@ final class OvertakenAttributes {
     void evicted(long ino) {
         if (terms.minor() < Wire.MINOR_COUNTS_EVICTIONS) {
             note(ino);
-            if (groups.of(ino).has(ino, KernelGroup.ATTRIBUTES)) {
+            if (groups.of(ino).has(ino, KernelGroup.ATTRIBUTES | KernelGroup.ACLS)) {
                 // Not while a caller makes the inode: it would have no mode, and refuse all users (rule A2).
                 inodes.dropAttributesSoon(ino, this::awaitCallers);
             }

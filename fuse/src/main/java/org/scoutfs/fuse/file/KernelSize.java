@@ -31,6 +31,9 @@ public final class KernelSize {
     /** The sequence number of the last thing that makes the kernel drop the replies which are on their way. */
     public volatile long changed;
 
+    /** Whether an open has raised {@link #leastBytes} without a message. */
+    public boolean assumed;
+
     /** The last READs that were refused. */
     public final Deque<Refused> refused = new ArrayDeque<>(0);
 

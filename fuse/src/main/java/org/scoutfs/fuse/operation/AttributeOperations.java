@@ -148,7 +148,7 @@ final class AttributeOperations {
         byte[] name = r.name(GetxattrIn.SIZE);
         if (isAcl(name)) {
             // Kept by the kernel unless it is told to forget before it has the reply: marked first.
-            session.mark(x.ino(), KernelGroup.ATTRIBUTES);
+            session.mark(x.ino(), KernelGroup.ACLS);
         }
         byte[] value = DosAttributes.isName(name) && x.caller().kind() == CallerKind.SAMBA
                 ? DosAttributes.get(session.vfs, x.caller(), x.ino())

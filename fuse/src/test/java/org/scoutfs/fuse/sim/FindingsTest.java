@@ -6,6 +6,7 @@ import static org.scoutfs.fuse.linux.SystemCalls.O_RDONLY;
 import static org.scoutfs.fuse.linux.SystemCalls.O_RDWR;
 import static org.scoutfs.fuse.linux.SystemCalls.O_WRONLY;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -338,6 +339,61 @@ class FindingsTest {
         });
     }
 
+    /** The attributes of an open are old twice. That the kernel then asks for the ACL says nothing of its size. */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void anOpenAfterAQuestionForTheAclBringsTheSize(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Machine there = caller.processes().machines.getLast();
+            create(caller, "f1");
+            caller.calls().sleep(2000 * MILLISECOND);
+            List<String> due = new ArrayList<>(List.of("lookupOrNull", "getattr"));
+            caller.machine().engineStalls = (operation, arguments) -> {
+                if (due.isEmpty() || !operation.equals(due.getFirst()) || arguments[0].equals(1L)) {
+                    return 0;
+                }
+                due.removeFirst();
+                int cell = due.isEmpty() ? 8 : 0;
+                caller.processes()
+                        .spawn(
+                                there,
+                                "writer",
+                                0,
+                                other -> new PathChanges(other, other.kernelDoor()).write("f1", O_WRONLY, cell, 1));
+                return 500 * MILLISECOND;
+            };
+            caller.processes().spawn(caller.machine(), "user", Program.USER, user -> {
+                assertLoads(user, user.calls().open("f1", O_RDONLY, 0), 8);
+                assertThat(due).isEmpty();
+            });
+        });
+    }
+
+    /** The write waits for a reader on another host, so the open finds the new size before the kernel is told of it. */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void anOpenDuringAWriteBesideTheKernelGetsTheSizeAfterwards(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Machine there = caller.processes().machines.getLast();
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 1);
+            caller.processes().spawn(there, "reader", 0, reader -> {
+                new KeptFiles(reader).file("f1", O_RDONLY);
+                reader.calls().sleep(4000 * MILLISECOND);
+            });
+            caller.calls().sleep(1000 * MILLISECOND);
+            new PathChanges(caller, caller.kernelDoor()).chmod("f1", 0644);
+            caller.calls().stat("f1");
+            caller.processes().spawn(caller.machine(), "opener", 0, opener -> {
+                opener.calls().sleep(20 * MILLISECOND);
+                int fd = opener.calls().open("f1", O_RDONLY, 0);
+                opener.calls().sleep(2000 * MILLISECOND);
+                assertLoads(opener, fd, 8);
+            });
+            there.engineStalls = (operation, _) -> operation.equals("grown") ? 600 * MILLISECOND : 0;
+            new PathChanges(caller, caller.machine().besideKernel()).write("f1", O_WRONLY, 8, 1);
+        });
+    }
+
     /** Attributes take so long that the other host has changed the directory each time. */
     @Test
     void aListingIsRepeatedWithoutAttributes() throws Exception {
@@ -370,6 +426,13 @@ class FindingsTest {
         caller.calls().sleep(200 * MILLISECOND);
         change.run();
         caller.calls().sleep(400 * MILLISECOND);
+    }
+
+    /** The oracle's own loads call fstat first, which would bring the size. */
+    private static void assertLoads(Caller caller, int fd, int cell) throws Exception {
+        SystemCalls.Mapping mapping = caller.calls().mmap(fd, 0, (cell + 1) * Cells.BYTES, false);
+        assertThat(Cells.value(mapping.load(Cells.offset(cell), Cells.BYTES), 0))
+                .isPositive();
     }
 
     /** A reader loses its processor after the next such call of the engine. */

@@ -132,6 +132,10 @@ final class WatchedEngine implements InvocationHandler {
 
         @Override
         public long[] grown(long ino, long sizeBytes) {
+            long nanos = machine.engineStalls.nanosAfter("grown", new Object[] {ino, sizeBytes});
+            if (nanos > 0) {
+                preempt.accept(nanos);
+            }
             return real.grown(ino, sizeBytes);
         }
 

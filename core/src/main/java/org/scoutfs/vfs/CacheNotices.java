@@ -63,6 +63,12 @@ final class CacheNotices {
         return asked == null ? CacheOwner.Withheld.NONE : asked.withhold(ino);
     }
 
+    /** See {@link CacheOwner#withholdAll}. */
+    CacheOwner.Withheld withholdAll(long ino) {
+        CacheOwner asked = owner;
+        return asked == null ? CacheOwner.Withheld.NONE : asked.withholdAll(ino);
+    }
+
     /** Returns when everything that was stored through shared mappings of the file has arrived. */
     void settle(long ino) {
         withhold(ino).close();

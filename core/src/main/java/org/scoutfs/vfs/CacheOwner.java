@@ -26,6 +26,11 @@ public interface CacheOwner extends CachesAbove {
         return Withheld.NONE;
     }
 
+    /** As {@link #withhold}, for a write. No page is kept meanwhile: the last one has zeros where the file may grow. */
+    default Withheld withholdAll(long ino) {
+        return withhold(ino);
+    }
+
     /**
      * Contents, size or attributes of one inode were changed by other means than the cache owner's own requests.
      * Contents of a directory are its names.

@@ -215,7 +215,7 @@ final class LocalFiles {
         if (!file.isBehindCaches()) {
             return writeContents(file, flags, offset, src, killSuidgid);
         }
-        try (var _ = notices.withhold(file.ino())) {
+        try (var _ = notices.withholdAll(file.ino())) {
             return writeContents(file, flags, offset, src, killSuidgid);
         } finally {
             notices.changed(file.ino(), true);

@@ -331,6 +331,11 @@ public final class KernelCache implements CacheOwner {
         return mapped.withhold(ino);
     }
 
+    @Override
+    public Withheld withholdAll(long ino) {
+        return mapped.withholdAll(groups.of(ino), ino);
+    }
+
     public Grants grants() {
         return grants;
     }

@@ -112,12 +112,28 @@ public final class MappedPages {
     /** As {@link CacheOwner#withhold}. */
     CacheOwner.Withheld withhold(long ino) {
         WritableFile file = files.writable.get(ino);
-        if (file == null || !file.isMappedWritable()) {
-            return CacheOwner.Withheld.NONE;
+        return file == null || !file.isMappedWritable() ? CacheOwner.Withheld.NONE : withhold(file);
+    }
+
+    /** As {@link CacheOwner#withholdAll}. The write counts as a handle, so that READs wait for it. */
+    CacheOwner.Withheld withholdAll(KernelGroup group, long ino) {
+        WritableFile file = files.writable.opened(ino, false, group.has(ino, KernelGroup.PAGES));
+        try {
+            CacheOwner.Withheld withheld = withhold(file);
+            return () -> {
+                withheld.close();
+                files.writable.released(file, false);
+            };
+        } catch (RuntimeException | Error e) {
+            files.writable.released(file, false);
+            throw e;
         }
-        boolean hadPages = file.mayBeKept();
+    }
+
+    private CacheOwner.Withheld withhold(WritableFile file) {
+        boolean mayBeDirty = file.isMappedWritable() && file.mayBeKept();
         CacheOwner.Withheld withheld = withhold(file, 0, Long.MAX_VALUE);
-        awaitCopies(hadPages ? List.of(file) : List.of());
+        awaitCopies(mayBeDirty ? List.of(file) : List.of());
         return withheld;
     }
 

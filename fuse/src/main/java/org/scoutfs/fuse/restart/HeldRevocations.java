@@ -95,6 +95,11 @@ final class HeldRevocations implements CacheOwner {
     }
 
     @Override
+    public Withheld withholdAll(long ino) {
+        return cache.withholdAll(ino);
+    }
+
+    @Override
     public void changed(long ino, boolean contents) {
         cache.changed(ino, contents);
     }

@@ -394,6 +394,29 @@ class FindingsTest {
         });
     }
 
+    /** The write waits for a reader on another host, and a lookup brings the new size before its pages are dropped. */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void aWriteBesideTheKernelDoesNotShowTheZerosBehindTheOldEnd(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Machine there = caller.processes().machines.getLast();
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 1);
+            caller.processes().spawn(there, "far", 0, far -> {
+                new KeptFiles(far).file("f1", O_RDONLY);
+                far.calls().sleep(4000 * MILLISECOND);
+            });
+            caller.calls().sleep(1000 * MILLISECOND);
+            new PathChanges(caller, caller.kernelDoor()).chmod("f1", 0644);
+            new Looks(caller).read("f1", 0, 2);
+            caller.processes().spawn(caller.machine(), "near", 0, near -> {
+                near.calls().sleep(200 * MILLISECOND);
+                new Looks(near).read("f1", 0, 2);
+            });
+            there.engineStalls = (operation, _) -> operation.equals("grown") ? 600 * MILLISECOND : 0;
+            new PathChanges(caller, caller.machine().besideKernel()).write("f1", O_WRONLY, 1, 1);
+        });
+    }
+
     /** Attributes take so long that the other host has changed the directory each time. */
     @Test
     void aListingIsRepeatedWithoutAttributes() throws Exception {

@@ -147,6 +147,13 @@ final class WatchedEngine implements InvocationHandler {
         }
 
         @Override
+        public Withheld withholdAll(long ino) {
+            Withheld withheld = real.withholdAll(ino);
+            noteLate(ino, ino);
+            return withheld;
+        }
+
+        @Override
         public void changed(long ino, boolean contents) {
             real.changed(ino, contents);
         }

@@ -177,7 +177,7 @@ public final class FileSizes {
                 file.changed = groups.advance();
                 inodes.dropAttributes(new long[] {ino});
             }
-            mayBecome(ino, file, sizeBytes, x.since());
+            mayBecome(file, sizeBytes);
         }
     }
 
@@ -303,11 +303,14 @@ public final class FileSizes {
         return file.changed <= since && !groups.of(ino).isRevokedSince(since);
     }
 
-    private void mayBecome(long ino, KernelSize file, long sizeBytes, long since) {
+    /**
+     * The kernel drops a reply for reasons that the daemon does not see, such as another reply that it applies first.
+     */
+    private static void mayBecome(KernelSize file, long sizeBytes) {
         file.lock.lock();
         try {
             file.leastBytes = Math.min(file.leastBytes, sizeBytes);
-            file.mostBytes = isUnchanged(ino, file, since) ? sizeBytes : Math.max(file.mostBytes, sizeBytes);
+            file.mostBytes = Math.max(file.mostBytes, sizeBytes);
         } finally {
             file.lock.unlock();
         }

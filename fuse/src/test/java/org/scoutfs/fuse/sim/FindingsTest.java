@@ -417,6 +417,43 @@ class FindingsTest {
         });
     }
 
+    /**
+     * A slow reply with the size of before makes the kernel drop the one that tells of the truncation. A write then
+     * makes it drop the end that a READ finds.
+     */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void aReadEndsAtASizeThatTheKernelHasNotBelieved(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Machine here = caller.machine();
+            Caller other = caller.processes().machines.getLast().newCaller(caller.processes(), "other", 0);
+            PathChanges elsewhere = new PathChanges(other, other.kernelDoor());
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 3);
+            OpenFile file = Objects.requireNonNull(new KeptFiles(caller).file("f1", O_RDONLY));
+            Caller looker = here.newCaller(caller.processes(), "looker", 0);
+            int lookerFd = looker.calls().open("f1", O_RDONLY, 0);
+            Caller writer = here.newCaller(caller.processes(), "writer", 0);
+            OpenFile overwritten = Objects.requireNonNull(new KeptFiles(writer).file("f1", O_WRONLY));
+            elsewhere.chmod("f1", 0644);
+
+            stallNext(caller, "getattr", 500 * MILLISECOND);
+            caller.processes().start(looker, _ -> {
+                looker.calls().fstat(lookerFd);
+                looker.calls().exit();
+            });
+            caller.calls().sleep(100 * MILLISECOND);
+            elsewhere.truncate("f1", 1);
+            List<String> slow = new ArrayList<>(List.of("getattr", "readPages"));
+            here.engineStalls = (operation, _) -> slow.remove(operation) ? 1000 * MILLISECOND : 0;
+            caller.processes().start(writer, _ -> {
+                writer.calls().sleep(1500 * MILLISECOND);
+                overwritten.write(0, 1);
+                writer.calls().exit();
+            });
+            file.read(0, 4);
+        });
+    }
+
     /** Attributes take so long that the other host has changed the directory each time. */
     @Test
     void aListingIsRepeatedWithoutAttributes() throws Exception {

@@ -82,7 +82,11 @@ public final class FileSizes {
         long since = groups.now();
         Attributes now = vfs.getattr(ino);
         file.rights = rights(now.mode(), now.uid(), now.gid());
-        grow(ino, file, now.size(), since, !known || !groups.of(ino).has(ino, KernelGroup.ATTRIBUTES));
+        KernelGroup group = groups.of(ino);
+        boolean old = group.has(ino, KernelGroup.OLD_SIZE);
+        if (grow(ino, file, now.size(), since, old || !known || !group.has(ino, KernelGroup.ATTRIBUTES)) && old) {
+            group.sentSize(ino, since);
+        }
     }
 
     /** Another mount has made a file longer, and still has the lock. */

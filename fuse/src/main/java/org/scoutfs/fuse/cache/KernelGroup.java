@@ -49,7 +49,10 @@ public final class KernelGroup {
     /** It may have ACLs of this inode, which go with the attributes. */
     public static final long ACLS = 1L << 57;
 
-    private static final long LOOKUPS = ACLS - 1;
+    /** Its size of this file may be an old one, whatever it was given since: it applies replies late, or not at all. */
+    static final long OLD_SIZE = 1L << 56;
+
+    private static final long LOOKUPS = OLD_SIZE - 1;
     private static final long NEVER = Long.MIN_VALUE;
 
     /** After a change of hands a group is contended for the calm time, and shared for so many times as long. */
@@ -157,19 +160,30 @@ public final class KernelGroup {
         assert InodeLongs.group(ino) == number : "inode " + ino + " in group " + number;
         long before = inodes.get(ino);
         boolean keeps = withAttributes && mayKeep(since);
-        inodes.put(ino, before + 1 | (keeps ? ATTRIBUTES : 0));
+        inodes.put(ino, before + 1 | (keeps ? ATTRIBUTES : 0) | (isCurrent(since) ? 0 : OLD_SIZE));
         return new Lookup(before != 0, (before & ATTRIBUTES) != 0, keeps);
     }
 
     /** Counts lookups that a predecessor has given, with all that it may have given besides. */
     synchronized void inherit(long ino, long lookups, long sinceNanos) {
-        inodes.put(ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | ACLS | LISTING | UNFINISHED | NAMES);
+        inodes.put(
+                ino, inodes.get(ino) + lookups | PAGES | ATTRIBUTES | ACLS | LISTING | UNFINISHED | NAMES | OLD_SIZE);
         namesLastUntil(sinceNanos + rules.nameNanos);
     }
 
     /** @return whether the kernel may keep them */
     synchronized boolean giveAttributes(long ino, long since) {
+        if (!isCurrent(since)) {
+            mark(ino, OLD_SIZE);
+        }
         return mayKeep(since) && mark(ino, ATTRIBUTES);
+    }
+
+    /** A message has told the kernel the size of a file. */
+    synchronized void sentSize(long ino, long since) {
+        if (isCurrent(since)) {
+            take(ino, OLD_SIZE);
+        }
     }
 
     /**
@@ -215,7 +229,12 @@ public final class KernelGroup {
 
     @GuardedBy("this")
     private boolean mayKeep(long since) {
-        return state == State.GIVING && outdated <= since && !isWithin(takenNanos, 1);
+        return isCurrent(since) && !isWithin(takenNanos, 1);
+    }
+
+    @GuardedBy("this")
+    private boolean isCurrent(long since) {
+        return state == State.GIVING && outdated <= since;
     }
 
     /** The kernel gives lookups back. */
@@ -358,11 +377,11 @@ public final class KernelGroup {
         return dropping > 0;
     }
 
-    /** Clears flags of one inode. */
+    /** Clears flags of one inode. Pages are taken because the contents change, and the size may do so, too. */
     synchronized Known take(long ino, long flags) {
         long value = inodes.get(ino);
         assert value == 0 || (value & LOOKUPS) != 0 : "inode " + ino + " has flags and no lookups";
-        inodes.put(ino, value & ~flags);
+        inodes.put(ino, value & ~flags | (value != 0 && (flags & PAGES) != 0 ? OLD_SIZE : 0));
         return new Known(ino, value);
     }
 

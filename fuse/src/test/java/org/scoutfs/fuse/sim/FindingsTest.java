@@ -454,6 +454,30 @@ class FindingsTest {
         });
     }
 
+    /** Another thread has been given the new size while the OPEN is under way, and has not got to apply it. */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void anOpenDoesNotRelyOnTheReplyToAnotherThread(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Machine here = caller.machine();
+            create(caller, "f1");
+            caller.calls().sleep(2000 * MILLISECOND);
+            caller.processes().spawn(caller.processes().machines.getLast(), "writer", 0, writer -> {
+                writer.calls().sleep(100 * MILLISECOND);
+                new PathChanges(writer, writer.kernelDoor()).write("f1", O_WRONLY, 8, 1);
+            });
+            caller.processes().start(here.newCaller(caller.processes(), "late", 0), late -> {
+                late.calls().sleep(400 * MILLISECOND);
+                late.calls().stat(Walk.ROOT);
+                here.kernel.stall("late", 1000 * MILLISECOND);
+                late.calls().stat("f1");
+                late.calls().exit();
+            });
+            stallNext(caller, "open", 800 * MILLISECOND);
+            assertLoads(caller, caller.calls().open("f1", O_RDONLY, 0), 8);
+        });
+    }
+
     /** Attributes take so long that the other host has changed the directory each time. */
     @Test
     void aListingIsRepeatedWithoutAttributes() throws Exception {

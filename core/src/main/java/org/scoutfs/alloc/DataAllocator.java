@@ -96,6 +96,7 @@ public final class DataAllocator {
      * @throws FsException ENOSPC when there are none and the server has none to give; ENOBUFS when there are none in
      *     this transaction: leave it, enter the next, repeat
      */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock, read without it
     public Extent allocate(long count) throws FsException {
         lock.lock();
         try {
@@ -148,6 +149,7 @@ public final class DataAllocator {
     }
 
     /** Gives blocks up, for use after the commit. They need not have been taken in this transaction. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // as allocate
     public void free(long start, long len) throws FsException {
         lock.lock();
         try {

@@ -13,6 +13,9 @@ import org.scoutfs.fuse.file.OpenFiles;
 import org.scoutfs.fuse.file.WritableFile;
 import org.scoutfs.fuse.notify.NotificationBatch;
 import org.scoutfs.fuse.notify.Notifier;
+import org.scoutfs.fuse.protocol.Opcode;
+import org.scoutfs.fuse.protocol.Terms;
+import org.scoutfs.fuse.protocol.Wire;
 import org.scoutfs.fuse.transport.Exchange;
 import org.scoutfs.host.CallerThread;
 import org.scoutfs.host.HostClock;
@@ -36,6 +39,7 @@ public final class FileSizes {
     private static final int MAX_REFUSED = 16;
 
     private final Vfs vfs;
+    private final Terms terms;
     private final OpenFiles files;
     private final KernelGroups groups;
     private final Notifier notifier;
@@ -48,6 +52,7 @@ public final class FileSizes {
 
     FileSizes(
             Vfs vfs,
+            Terms terms,
             OpenFiles files,
             KernelGroups groups,
             Notifier notifier,
@@ -57,6 +62,7 @@ public final class FileSizes {
             HostClock clock,
             Counters counters) {
         this.vfs = vfs;
+        this.terms = terms;
         this.files = files;
         this.groups = groups;
         this.notifier = notifier;
@@ -180,9 +186,20 @@ public final class FileSizes {
                 // A page with the new bytes may have been filled before the cut was noted.
                 file.changed = groups.advance();
                 inodes.dropAttributes(new long[] {ino});
+                if (isDroppedIfOld(x)) {
+                    // Its caller may go on to wait for a page, and stores into that would be left out in vain.
+                    cuts.end(x, ino);
+                }
             }
             mayBecome(file, sizeBytes);
         }
+    }
+
+    /** Whether the kernel drops the attributes of the current reply if it was told to forget them since it asked. */
+    private boolean isDroppedIfOld(Exchange x) {
+        int opcode = x.request().opcode();
+        return terms.minor() >= Wire.MINOR_OUTDATES_REPLIES
+                && (opcode == Opcode.GETATTR || opcode == Opcode.LOOKUP || opcode == Opcode.READDIRPLUS);
     }
 
     public static int rights(int mode, int uid, int gid) {
@@ -277,6 +294,7 @@ public final class FileSizes {
         }
         file.lock.lock();
         try {
+            file.truncated = Math.max(file.truncated, x.since());
             file.leastBytes = Math.min(file.leastBytes, sizeBytes);
             // The lock of a page keeps its READs in order, so this one was sent after any refusal of that page.
             if (file.refused.stream()

@@ -91,7 +91,7 @@ public final class KernelCache implements CacheOwner {
         this.overtaken = new OvertakenAttributes(terms, groups, directories, pending, inodes);
         IdleInodes idle = new IdleInodes(groups, inodes::prune);
         SizeSender sender = new SizeSender(notifier, kernel.processes(), clock, counters);
-        this.sizes = new FileSizes(vfs, files, groups, notifier, sender, inodes, callers, clock, counters);
+        this.sizes = new FileSizes(vfs, terms, files, groups, notifier, sender, inodes, callers, clock, counters);
         this.grants = new Grants(
                 vfs,
                 terms,

@@ -19,7 +19,10 @@ public final class KernelSize {
     /** The kernel's size is at most this. */
     public volatile long mostBytes;
 
-    /** The sequence number of the last truncation: a size that was read before it must not be sent. */
+    /**
+     * The sequence number of the last truncation, or of a READ that found one: a size that was read before it must not
+     * be sent.
+     */
     public long truncated;
 
     /** A hash of the mode, owner and group that the kernel was given last. */

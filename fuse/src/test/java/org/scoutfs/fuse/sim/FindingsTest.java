@@ -1,6 +1,7 @@
 package org.scoutfs.fuse.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.fuse.linux.SystemCalls.O_CREAT;
 import static org.scoutfs.fuse.linux.SystemCalls.O_RDONLY;
 import static org.scoutfs.fuse.linux.SystemCalls.O_RDWR;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.scoutfs.fuse.CacheMode;
+import org.scoutfs.fuse.linux.BusError;
 import org.scoutfs.fuse.linux.LinuxVersion;
 import org.scoutfs.fuse.linux.SystemCalls;
 import org.scoutfs.host.Simulation;
@@ -475,6 +477,61 @@ class FindingsTest {
             });
             stallNext(caller, "open", 800 * MILLISECOND);
             assertLoads(caller, caller.calls().open("f1", O_RDONLY, 0), 8);
+        });
+    }
+
+    /** The READ that finds the end leaves a page of zeros behind it, which a larger size would bring to light. */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void aSlowReplyDoesNotBringTheSizeOfBeforeATruncationBack(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Caller other = caller.processes().machines.getLast().newCaller(caller.processes(), "other", 0);
+            PathChanges elsewhere = new PathChanges(other, other.kernelDoor());
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 10);
+            int fd = caller.calls().open("f1", O_RDONLY, 0);
+            SystemCalls.Mapping mapping = caller.calls().mmap(fd, 0, 10 * Cells.BYTES, false);
+            Caller looker = caller.machine().newCaller(caller.processes(), "looker", 0);
+            int lookerFd = looker.calls().open("f1", O_RDONLY, 0);
+            elsewhere.chmod("f1", 0666);
+
+            stallNext(caller, "getattr", 1000 * MILLISECOND);
+            caller.processes().start(looker, _ -> {
+                looker.calls().fstat(lookerFd);
+                looker.calls().exit();
+            });
+            caller.calls().sleep(100 * MILLISECOND);
+            elsewhere.truncate("f1", 2);
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> mapping.load(Cells.offset(5), Cells.BYTES))
+                        .isInstanceOf(BusError.class);
+                caller.calls().sleep(1500 * MILLISECOND);
+            }
+        });
+    }
+
+    /** The kernel drops the old size of a reader, which then waits for the page of a store as if to cut it. */
+    @Test
+    void aStoreOutlivesASizeThatTheKernelHasDropped() throws Exception {
+        run(LinuxVersion.V6_1, 2, caller -> {
+            Machine here = caller.machine();
+            Caller other = caller.processes().machines.getLast().newCaller(caller.processes(), "other", 0);
+            PathChanges elsewhere = new PathChanges(other, other.kernelDoor());
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 1);
+            OpenFile file = Objects.requireNonNull(new KeptFiles(caller).file("f1", O_RDWR));
+            Caller reader = here.newCaller(caller.processes(), "reader", 0);
+            int readerFd = reader.calls().open("f1", O_RDONLY, 0);
+            elsewhere.chmod("f1", 0666);
+
+            List<String> slow = new ArrayList<>(List.of("getattr", "readPages"));
+            here.engineStalls = (operation, _) -> slow.remove(operation) ? 1000 * MILLISECOND : 0;
+            caller.processes().start(reader, _ -> {
+                reader.calls().pread(readerFd, 0, 3 * Cells.BYTES);
+                reader.calls().exit();
+            });
+            caller.calls().sleep(100 * MILLISECOND);
+            elsewhere.write("f1", O_WRONLY, 1, 1);
+            caller.calls().sleep(400 * MILLISECOND);
+            file.store(1);
         });
     }
 

@@ -176,14 +176,14 @@ public final class FileSizes {
             return;
         }
         // The kernel drops a reply that a size has overtaken, and would check permissions by the mode of before.
-        if (rights == file.rights) {
+        if (rights == file.rights && sizeBytes > file.leastBytes && !isOld(ino, sizeBytes)) {
             grow(ino, file, sizeBytes, x.since(), true);
         }
         file.rights = rights;
         if (sizeBytes != file.leastBytes || sizeBytes != file.mostBytes) {
             cuts.add(x, ino, sizeBytes, false);
-            if (hasGrownFrom(ino, sizeBytes)) {
-                // A page with the new bytes may have been filled before the cut was noted.
+            if (isOld(ino, sizeBytes)) {
+                // A page with the new end may have been filled before the cut was noted.
                 file.changed = groups.advance();
                 inodes.dropAttributes(new long[] {ino});
                 if (isDroppedIfOld(x)) {
@@ -206,9 +206,9 @@ public final class FileSizes {
         return (mode * 65_599 + uid) * 65_599 + gid;
     }
 
-    private boolean hasGrownFrom(long ino, long sizeBytes) {
+    private boolean isOld(long ino, long sizeBytes) {
         try {
-            return vfs.getattr(ino).size() > sizeBytes;
+            return vfs.getattr(ino).size() != sizeBytes;
         } catch (FsException e) {
             return true;
         }

@@ -509,6 +509,32 @@ class FindingsTest {
         });
     }
 
+    /** The reader opens the file after the truncation, so it has no reason to doubt the end of its page. */
+    @ParameterizedTest
+    @EnumSource(LinuxVersion.class)
+    void norDoesItForALaterReader(LinuxVersion version) throws Exception {
+        run(version, 2, caller -> {
+            Caller other = caller.processes().machines.getLast().newCaller(caller.processes(), "other", 0);
+            PathChanges elsewhere = new PathChanges(other, other.kernelDoor());
+            new PathChanges(caller, caller.kernelDoor()).write("f1", O_CREAT | O_WRONLY, 0, 4);
+            Caller looker = caller.machine().newCaller(caller.processes(), "looker", 0);
+            int lookerFd = looker.calls().open("f1", O_WRONLY, 0);
+            elsewhere.chmod("f1", 0666);
+
+            stallNext(caller, "getattr", 1000 * MILLISECOND);
+            caller.processes().start(looker, _ -> {
+                looker.calls().fstat(lookerFd);
+                looker.calls().exit();
+            });
+            caller.calls().sleep(100 * MILLISECOND);
+            elsewhere.truncate("f1", 1);
+            OpenFile file = Objects.requireNonNull(new KeptFiles(caller).file("f1", O_RDONLY));
+            file.read(0, 4);
+            caller.calls().sleep(1500 * MILLISECOND);
+            file.read(0, 4);
+        });
+    }
+
     /** The kernel drops the old size of a reader, which then waits for the page of a store as if to cut it. */
     @Test
     void aStoreOutlivesASizeThatTheKernelHasDropped() throws Exception {

@@ -12,14 +12,12 @@ import org.scoutfs.host.Uninterruptibly;
 final class HeartbeatsMeanwhile implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition closing = lock.newCondition();
-    private final Thread thread;
     private boolean closed;
 
     /** @param nanos after so long the heartbeats end, so that the others elect another leader */
     HeartbeatsMeanwhile(Host host, long nanos, Runnable heartbeat) {
         long end = host.clock().nanoTime() + nanos;
-        this.thread = host.threads()
-                .virtual("quorum-heartbeats", () -> Uninterruptibly.await(() -> send(host, end, heartbeat)));
+        host.threads().virtual("quorum-heartbeats", () -> Uninterruptibly.await(() -> send(host, end, heartbeat)));
     }
 
     private void send(Host host, long endNanos, Runnable heartbeat) throws InterruptedException {
@@ -35,6 +33,7 @@ final class HeartbeatsMeanwhile implements AutoCloseable {
         }
     }
 
+    /** No heartbeat follows. The thread is not waited for (race R19). */
     @Override
     public void close() {
         lock.lock();
@@ -44,6 +43,5 @@ final class HeartbeatsMeanwhile implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        Uninterruptibly.await(thread::join);
     }
 }

@@ -30,6 +30,19 @@ public interface CopyAccess {
         }
     };
 
+    /** The access for contents that nobody has asked for yet: it orders no restore, and skips stores that are down. */
+    CopyAccess AHEAD = new CopyAccess() {
+        @Override
+        public void orderRestore(Copy copy, ColdObjectException cold) {
+            // The restore is ordered when somebody asks for the contents.
+        }
+
+        @Override
+        public boolean triesStoresThatAreDown() {
+            return false;
+        }
+    };
+
     /** The access for contents that no file of the volume refers to, such as those of a deleted file. */
     CopyAccess EARLIER = new CopyAccess() {
         @Override

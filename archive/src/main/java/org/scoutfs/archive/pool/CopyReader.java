@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -31,18 +30,16 @@ import org.scoutfs.error.Reason;
  * has it undamaged. If that store does not answer within seconds, the next one is asked too, and the first answer is
  * used. Not thread-safe.
  *
- * <p>A read that fails throws the first of these that applies: a {@link ColdObjectException}, after the restore of that
- * copy was ordered; the failure of a store that may work later; a {@link DamagedObjectException} that describes the
- * damage of all copies.
+ * <p>A file of one part is read when the reader is made, and no later call fails or asks a store. In a larger file, a
+ * part that cannot be read throws what {@link Read.Failed} describes.
  */
-public final class CopyReader implements PartSource, AutoCloseable {
-
+public final class CopyReader implements PartSource, Read {
     private static final long NO_PART = -1;
 
     private final StoreSet stores;
     private final CopyAccess access;
-    private final BiConsumer<Copy, DamagedObjectException> damage;
-    private final @Nullable IOException absent;
+    private final BatchReader.Item item;
+    private final Neighbours neighbours;
     private final List<Source> sources = new ArrayList<>();
 
     /** The copy that was opened first. All other copies must have the same data version and size. */
@@ -96,32 +93,23 @@ public final class CopyReader implements PartSource, AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Read<T> {
+    private interface Step<T> {
         T from(Source source, StoredObject object) throws IOException;
     }
 
-    /**
-     * Opens the first of the copies that can be read.
-     *
-     * @param copies the copies, in the order of their stores
-     * @param absent why a store that may have another copy is not open; null if there is no such store
-     * @param damage is called for each copy that turns out to be damaged, even if another one is sound
-     */
-    CopyReader(
-            StoreSet stores,
-            List<Copy> copies,
-            CopyAccess access,
-            @Nullable IOException absent,
-            BiConsumer<Copy, DamagedObjectException> damage)
-            throws IOException {
+    /** Opens the first of an item's copies that can be read. */
+    CopyReader(StoreSet stores, BatchReader.Item item, CopyAccess access, Neighbours neighbours) throws IOException {
         this.stores = stores;
+        this.item = item;
         this.access = access;
-        this.absent = absent;
-        this.damage = damage;
-        copies.forEach(copy -> sources.add(new Source(copy)));
+        this.neighbours = neighbours;
+        item.copies().forEach(copy -> sources.add(new Source(copy)));
         Map.Entry<Copy, StoredObject> first;
         try {
-            first = fromAny(NO_PART, (source, object) -> Map.entry(source.copy, object));
+            first = fromAny(NO_PART, (source, object) -> {
+                object.loadIfOnePart();
+                return Map.entry(source.copy, object);
+            });
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -129,6 +117,19 @@ public final class CopyReader implements PartSource, AutoCloseable {
         this.table = first.getValue();
         this.version = first.getKey().location().name().version();
         sources.removeIf(source -> source.copy.location().name().version() != version);
+        if (table.loaded() != null) {
+            close();
+        }
+    }
+
+    @Override
+    public CopyReader orThrow() {
+        return this;
+    }
+
+    /** Returns the contents if they are a single part; else null. The caller must not change them. */
+    public byte @Nullable [] whole() {
+        return table.loaded();
     }
 
     /** Returns the data version of the file that these contents belong to. */
@@ -165,10 +166,12 @@ public final class CopyReader implements PartSource, AutoCloseable {
 
     /** Throws the same exception as a read if all copies are on media that are not loaded. It reads no contents. */
     public void requireLoaded() throws IOException {
-        fromAny(NO_PART, (_, object) -> {
-            object.requireLoaded();
-            return object;
-        });
+        if (whole() == null) {
+            fromAny(NO_PART, (_, object) -> {
+                object.requireLoaded();
+                return object;
+            });
+        }
     }
 
     /**
@@ -196,6 +199,9 @@ public final class CopyReader implements PartSource, AutoCloseable {
 
     @Override
     public MemorySegment readPart(long part, MemorySegment to) throws IOException {
+        if (whole() != null) {
+            return table.readPart(part, to);
+        }
         long end = expectedEnd;
         Copy preferred = sources.size() == 1 ? sources.getFirst().copy : last;
         MemorySegment read = fromAny(part, (source, object) -> {
@@ -213,20 +219,19 @@ public final class CopyReader implements PartSource, AutoCloseable {
     }
 
     private boolean runsHere(Source source) {
-        return health(source).isAlone() || access.hasLoaded(source.copy.store());
+        return health(source).isAlone() || access.hasLoaded(source.copy.store()) || neighbours.isKnown(source.copy);
     }
 
     private StoreHealth health(Source source) {
         return stores.health(source.copy.store());
     }
 
-    private <T> T fromAny(long part, Read<T> read) throws IOException {
-        Source ahead = sources.stream()
-                .filter(source -> source.object != null && source.object.isFetchedAhead(part))
-                .findFirst()
-                .orElse(null);
+    private <T> T fromAny(long part, Step<T> read) throws IOException {
+        List<Source> ready = new ArrayList<>(sources);
+        ready.removeIf(source ->
+                !neighbours.isKnown(source.copy) && (source.object == null || !source.object.isFetchedAhead(part)));
         Map<Copy, IOException> failures = new LinkedHashMap<>();
-        Deque<Source> left = bestFirst(ahead);
+        Deque<Source> left = bestFirst(ready);
         Attempts<Source, T> attempts = new Attempts<>(stores.clock());
         try {
             while (startNext(left, attempts, read, failures)
@@ -242,7 +247,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
                 }
                 if (ended != null) {
                     try {
-                        return succeeded(ended, part != NO_PART, ended.key().equals(ahead));
+                        return succeeded(ended, part != NO_PART, ready.contains(ended.key()));
                     } catch (IOException e) {
                         failed(ended.key(), e, failures);
                     }
@@ -267,18 +272,30 @@ public final class CopyReader implements PartSource, AutoCloseable {
     /**
      * Returns the sources in the order in which to try them, the fastest first.
      *
-     * @param ahead the source that is already fetching the part; null if there is none
+     * @param ready the sources whose answer is already there, or on its way
      */
-    private Deque<Source> bestFirst(@Nullable Source ahead) {
-        Map<Source, Long> expected = new HashMap<>();
-        sources.forEach(source -> expected.put(
-                source,
-                access.hasLoaded(source.copy.store()) || source.equals(ahead)
-                        ? -1
-                        : health(source).expectedNanosAndDecay()));
-        return sources.stream()
-                .sorted(Comparator.comparing(expected::get))
-                .collect(Collectors.toCollection(ArrayDeque::new));
+    private Deque<Source> bestFirst(List<Source> ready) {
+        List<Source> sorted = new ArrayList<>(sources);
+        if (sorted.size() > 1) {
+            Map<Source, Long> ranks = new HashMap<>();
+            sources.forEach(source -> ranks.put(source, rank(source, ready)));
+            sorted.sort(Comparator.comparing(ranks::get));
+        }
+        return new ArrayDeque<>(sorted);
+    }
+
+    private long rank(Source source, List<Source> ready) {
+        if (access.hasLoaded(source.copy.store())
+                || neighbours.isSuspect(source.copy) && !health(source).isSlow()) {
+            return -2;
+        }
+        if (ready.contains(source)) {
+            return -1;
+        }
+        // A whole request counts as one choice among the stores, however many small files it has.
+        return ready.stream().anyMatch(other -> neighbours.isKnown(other.copy))
+                ? health(source).expectedNanos()
+                : health(source).expectedNanosAndDecay();
     }
 
     private static boolean hasCold(Map<Copy, IOException> failures) {
@@ -287,7 +304,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
 
     /** Starts the read on the next source that may be tried. Returns false if none is left. */
     private <T> boolean startNext(
-            Deque<Source> left, Attempts<Source, T> attempts, Read<T> read, Map<Copy, IOException> failures) {
+            Deque<Source> left, Attempts<Source, T> attempts, Step<T> read, Map<Copy, IOException> failures) {
         for (Source next = left.poll(); next != null; next = left.poll()) {
             IOException down = runsHere(next) ? null : health(next).whyDown();
             if (down != null && (!access.triesStoresThatAreDown() || hasCold(failures))) {
@@ -296,7 +313,7 @@ public final class CopyReader implements PartSource, AutoCloseable {
             }
             Source source = next;
             attempts.start(source, call -> start(source, call), () -> {
-                StoredObject object = source.object == null ? access.open(source.copy) : source.object;
+                StoredObject object = source.object == null ? neighbours.open(source.copy, access) : source.object;
                 source.object = object;
                 return read.from(source, object);
             });
@@ -337,8 +354,9 @@ public final class CopyReader implements PartSource, AutoCloseable {
      */
     private <T> T succeeded(Attempts.Ended<Source, T> ended, boolean isPart, boolean wasAhead) throws IOException {
         T value = ended.get();
-        last = isPart ? ended.key().copy : last;
-        if (isPart && !wasAhead && !access.hasLoaded(ended.key().copy.store())) {
+        boolean hasRead = isPart || Objects.requireNonNull(ended.key().object).loaded() != null;
+        last = hasRead ? ended.key().copy : last;
+        if (hasRead && !wasAhead && !access.hasLoaded(ended.key().copy.store())) {
             health(ended.key()).answered();
             health(ended.key()).recordRead(ended.tookNanos());
         }
@@ -350,12 +368,15 @@ public final class CopyReader implements PartSource, AutoCloseable {
         switch (why) {
             case DamagedObjectException damaged -> {
                 lastDamage = damaged;
-                damage.accept(source.copy, damaged);
+                item.damage().accept(source.copy, damaged);
             }
             case UnloadedException _, UnreadableObjectException _ ->
                 health(source).recordSlow();
             case ObjectException _ -> {}
-            default -> health(source).failed(why);
+            default -> {
+                health(source).failed(why);
+                neighbours.failed(source.copy.store(), why);
+            }
         }
     }
 
@@ -372,15 +393,16 @@ public final class CopyReader implements PartSource, AutoCloseable {
         for (Copy copy : cold) {
             ColdObjectException object = (ColdObjectException) Objects.requireNonNull(failures.get(copy));
             try {
-                stores.run(copy.store(), () -> access.orderRestore(copy, object));
+                neighbours.orderOnce(object, () -> stores.run(copy.store(), () -> access.orderRestore(copy, object)));
                 return object;
             } catch (IOException e) {
+                neighbours.failed(copy.store(), e);
                 failures.put(copy, e);
             }
         }
         List<IOException> all = new ArrayList<>(failures.values());
-        if (absent != null) {
-            all.add(absent);
+        if (item.absent() != null) {
+            all.add(item.absent());
         }
         if (all.size() == 1) {
             return all.getFirst();

@@ -163,6 +163,11 @@ final class StoreHealth {
         readNanos = SLOWEST_NANOS;
     }
 
+    /** Whether the store is down or stalled, or has just been found slow. */
+    boolean isSlow() {
+        return expectedNanos() >= SLOWEST_NANOS;
+    }
+
     /** Returns the expected duration of the next read. */
     long expectedNanos() {
         return whyDown() != null ? Long.MAX_VALUE : stalledNanos() >= SLOW_NANOS ? SLOWEST_NANOS + 1 : readNanos;

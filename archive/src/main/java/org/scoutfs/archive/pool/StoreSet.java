@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
@@ -25,7 +25,6 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
@@ -394,8 +393,12 @@ public final class StoreSet implements AutoCloseable {
      * may read from any store.
      */
     public StoreLink slowestLink() {
+        return slowestLink(_ -> true);
+    }
+
+    StoreLink slowestLink(Predicate<ArchiveStore> among) {
         return stores.stream()
-                .filter(store -> !isDown(store))
+                .filter(store -> among.test(store) && !isDown(store))
                 .min(Comparator.comparing(
                         store -> !store.storage().isRemote() || store.layout().needsDrives()))
                 .map(store -> store.links().down())
@@ -475,25 +478,17 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /**
-     * Opens a reader for the contents that the given copies hold.
+     * Reads a batch of one item, for a caller that would throw its failure anyway.
      *
-     * @param copies the copies, in the order of their stores
-     * @param absent why a store that may have another copy is not open; null if there is no such store
-     * @param damage is called for each copy that turns out to be damaged, even if another one is sound
-     * @throws IOException if no copy can be opened; see {@link CopyReader} for the kinds of failure
+     * @throws IOException what {@link Read.Failed} describes
      */
-    public CopyReader read(
-            List<Copy> copies,
-            CopyAccess access,
-            @Nullable IOException absent,
-            BiConsumer<Copy, DamagedObjectException> damage)
-            throws IOException {
-        return new CopyReader(this, copies, access, absent, damage);
+    public CopyReader read(BatchReader.Item item, CopyAccess access) throws IOException {
+        return new CopyReader(this, item, access, new Neighbours(List.of(item)));
     }
 
     /** Opens a reader for the given copies, for a caller that does not record damage. */
     public CopyReader read(List<Copy> copies, CopyAccess access) throws IOException {
-        return read(copies, access, null, (_, _) -> {});
+        return read(new BatchReader.Item(copies, 0), access);
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.BatchReader;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
@@ -134,12 +135,13 @@ public final class Sources {
         if (copies.isEmpty()) {
             throw absent != null ? absent : noCopy(ino, file, reasons);
         }
-        return stores.read(copies, access, absent, (copy, damage) -> {
+        BatchReader.Item item = new BatchReader.Item(copies, contents.size(), absent, (copy, damage) -> {
             ArchiveRecord record = records.get(copy);
             if (record != null) {
                 DamagedCopies.note(volume, copy.store(), record, damage);
             }
         });
+        return stores.read(item, access);
     }
 
     /** Asks the stores themselves, because the settings may have gone back too, and then name no heir. */

@@ -5,6 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.StoreLink;
 
@@ -19,6 +20,9 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     private final Ahead<MemorySegment> ahead;
     private long expectedEnd;
+
+    /** The verified contents, once {@link #loadIfOnePart} has read them. */
+    private byte @Nullable [] loaded;
 
     private StoredObject(ObjectBytes bytes, ObjectFooter footer, byte[] end, StoreLink link) {
         this.bytes = bytes;
@@ -207,6 +211,24 @@ public final class StoredObject implements PartSource, AutoCloseable {
         expectedEnd = Math.min(endPart, footer.parts());
     }
 
+    /**
+     * Reads and verifies the contents if they are a single part, and returns whether they are. They then stay in
+     * memory, also after the object is closed.
+     */
+    public boolean loadIfOnePart() throws IOException {
+        if (loaded == null && endPart() == 1) {
+            byte[] contents = new byte[(int) size()];
+            readPart(0, MemorySegment.ofArray(contents));
+            loaded = contents;
+        }
+        return loaded != null;
+    }
+
+    /** Returns the contents that {@link #loadIfOnePart} has read; else null. The caller must not change them. */
+    public byte @Nullable [] loaded() {
+        return loaded;
+    }
+
     /** Whether a part is being fetched ahead, or has already been fetched. */
     public boolean isFetchedAhead(long part) {
         return ahead.has(part);
@@ -225,7 +247,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
         if (table.next(part) != part) {
             return buffer.asSlice(0, footer.partBytes(part)).fill((byte) 0);
         }
-        MemorySegment fetched = ahead.take(part);
+        MemorySegment fetched = loaded == null ? ahead.take(part) : MemorySegment.ofArray(loaded);
         return fetched == null ? readStored(part, buffer) : fetched;
     }
 

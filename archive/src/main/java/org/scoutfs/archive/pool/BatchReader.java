@@ -12,6 +12,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
@@ -43,12 +44,13 @@ public final class BatchReader<K, T> implements AutoCloseable {
     private final BiFunction<K, Read, T> use;
     private final long maxAheadBytes;
     private final List<Neighbours.Group<K>> steps = new ArrayList<>();
-    private final Ahead<Map<K, T>> ahead;
+    private final Ahead<Map<K, Supplier<T>>> ahead;
 
     /** The number of the step that reads an item, for the items whose step was not taken yet. */
     private final Map<K, Integer> stepOf = new HashMap<>();
 
-    private final Map<K, T> results = new HashMap<>();
+    /** The items that are left of the steps that were taken. */
+    private final Map<K, Supplier<T>> results = new HashMap<>();
 
     /**
      * The contents of one file, as a reader is asked for them.
@@ -116,8 +118,8 @@ public final class BatchReader<K, T> implements AutoCloseable {
             }
         }
         addSteps(window);
-        this.ahead =
-                new Ahead<>(stores.slowestLink(named::contains), new ListAhead<>(steps, this::bytesAhead, this::read));
+        this.ahead = new Ahead<>(
+                stores.slowestLink(named::contains), new ListAhead<>(steps, this::bytesAhead, this::readAll));
     }
 
     /** Adds the steps for some items, in the order in which the items first need them. */
@@ -154,12 +156,22 @@ public final class BatchReader<K, T> implements AutoCloseable {
         return Objects.requireNonNull(items.get(key));
     }
 
-    private Map<K, T> read(Neighbours.Group<K> step) {
+    /** Returns the reads of a step. Each happens only when it is asked for, so that a caller can stop at any item. */
+    private Map<K, Supplier<T>> prepare(Neighbours.Group<K> step) {
         Neighbours neighbours =
                 new Neighbours(step.keys().stream().map(this::item).toList());
-        Map<K, T> read = new HashMap<>();
-        step.keys().forEach(key -> read.put(key, use.apply(key, open(item(key), neighbours))));
-        return read;
+        Map<K, Supplier<T>> reads = new LinkedHashMap<>();
+        step.keys().forEach(key -> reads.put(key, () -> use.apply(key, open(item(key), neighbours))));
+        return reads;
+    }
+
+    private Map<K, Supplier<T>> readAll(Neighbours.Group<K> step) {
+        Map<K, Supplier<T>> reads = prepare(step);
+        reads.replaceAll((_, read) -> {
+            T result = read.get();
+            return () -> result;
+        });
+        return reads;
     }
 
     private Read open(Item item, Neighbours neighbours) {
@@ -184,11 +196,12 @@ public final class BatchReader<K, T> implements AutoCloseable {
     public T take(K key) throws IOException {
         Integer step = stepOf.get(key);
         if (step != null) {
-            Map<K, T> early = ahead.take(step);
-            results.putAll(early == null ? read(steps.get(step)) : early);
+            Map<K, Supplier<T>> early = ahead.take(step);
+            results.putAll(early == null ? prepare(steps.get(step)) : early);
             steps.get(step).keys().forEach(stepOf::remove);
         }
-        return Objects.requireNonNull(results.remove(key), "the item is not in the batch, or was taken");
+        return Objects.requireNonNull(results.remove(key), "the item is not in the batch, or was taken")
+                .get();
     }
 
     /** Drops the items that were not taken, without waiting for them. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,7 +22,6 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ObjectBytes;
-import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoredObject;
 
 /**
@@ -237,12 +237,13 @@ public final class Neighbours {
         try {
             for (List<CopyLocation> request : divide(named.keySet())) {
                 CopyLocation.Part first = part(request.getFirst());
-                ByteBuffer bytes = ByteBuffer.allocate((int) bytes(request.getFirst(), request.getLast()));
-                store.storage().read(first.object(), first.offset(), bytes);
+                byte[] answer = new byte[(int) bytes(request.getFirst(), request.getLast())];
+                store.storage().read(first.object(), first.offset(), ByteBuffer.wrap(answer));
                 for (CopyLocation now : request) {
-                    int at = (int) (part(now).offset() - first.offset());
-                    ByteBuffer own = bytes.clear().slice(at, (int) part(now).bytes());
-                    verify(Objects.requireNonNull(named.get(now)), new Fetched(store, now, own));
+                    int end = (int) bytes(request.getFirst(), now);
+                    byte[] own =
+                            Arrays.copyOfRange(answer, end - (int) part(now).bytes(), end);
+                    verify(Objects.requireNonNull(named.get(now)), new Fetched(now.object(), ByteBuffer.wrap(own)));
                 }
             }
         } catch (ColdObjectException e) {
@@ -263,31 +264,16 @@ public final class Neighbours {
         }
     }
 
-    /** The bytes of one copy within an answer. Closing them lets go of the answer, which also has the gaps. */
-    private static final class Fetched implements ObjectBytes {
-        private final ArchiveStore store;
-        private final CopyLocation location;
-        private ByteBuffer bytes;
-
-        Fetched(ArchiveStore store, CopyLocation location, ByteBuffer bytes) {
-            this.store = store;
-            this.location = location;
-            this.bytes = bytes;
-        }
-
-        @Override
-        public String where() {
-            return Storages.where(store.location(), part(location));
-        }
-
+    /** The bytes of one copy. They are copied out of the answer, so that its gaps do not stay in memory. */
+    private record Fetched(String where, ByteBuffer bytes) implements ObjectBytes {
         @Override
         public long size() {
-            return part(location).bytes();
+            return bytes.limit();
         }
 
         @Override
         public boolean read(ByteBuffer to, long position) {
-            boolean fits = position >= 0 && position + to.remaining() <= bytes.limit();
+            boolean fits = position >= 0 && position + to.remaining() <= size();
             if (fits) {
                 to.put(bytes.slice((int) position, to.remaining()));
             }
@@ -295,8 +281,6 @@ public final class Neighbours {
         }
 
         @Override
-        public void close() {
-            bytes = ByteBuffer.allocate(0);
-        }
+        public void close() {}
     }
 }

@@ -169,15 +169,6 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return footer.size();
     }
 
-    /**
-     * Returns the number of parts, including holes.
-     *
-     * @throws ArithmeticException if the number does not fit an int; {@link #endPart} returns it as a long
-     */
-    public int parts() {
-        return Math.toIntExact(footer.parts());
-    }
-
     /** Returns the total size of the parts that are not holes. */
     public long storedBytes() {
         long sum = 0;
@@ -312,14 +303,6 @@ public final class StoredObject implements PartSource, AutoCloseable {
     public boolean matches(long part, MemorySegment contents) {
         return contents.byteSize() == footer.partBytes(part)
                 && (table.next(part) == part ? table.matches(part, Digests.of(contents)) : Digests.isZero(contents));
-    }
-
-    /**
-     * Reads and verifies a part, for callers that have its number as an int: see {@link #readPart(long,
-     * MemorySegment)}.
-     */
-    public MemorySegment readPart(int part, MemorySegment buffer) throws IOException {
-        return readPart((long) part, buffer);
     }
 
     /** Whether the contents are all zeros, like a hole. */

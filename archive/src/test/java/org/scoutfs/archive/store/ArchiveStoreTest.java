@@ -77,7 +77,7 @@ class ArchiveStoreTest {
         try (StoredObject object = store.open(new CopyLocation(name, null));
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
-            for (int i = 0; i < object.parts(); i++) {
+            for (int i = 0; i < object.endPart(); i++) {
                 all.writeBytes(object.readPart(i, buffer).toArray(ValueLayout.JAVA_BYTE));
             }
         }

@@ -68,7 +68,7 @@ class PackedStoreTest {
         try (StoredObject object = store.open(location);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
-            for (int i = 0; i < object.parts(); i++) {
+            for (int i = 0; i < object.endPart(); i++) {
                 all.writeBytes(object.readPart(i, buffer).toArray(ValueLayout.JAVA_BYTE));
             }
         }

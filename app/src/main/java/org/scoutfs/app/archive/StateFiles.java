@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.EarlierFiles;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.past.ExpiredSum;
+import org.scoutfs.archive.pool.BatchReader;
+import org.scoutfs.archive.pool.CopyAccess;
+import org.scoutfs.archive.pool.Read;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.restore.ContentsAhead;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.restore.Outcome;
@@ -45,8 +47,8 @@ final class StateFiles implements EarlierFiles {
 
     private final RestorePlan plan;
 
-    /** The read-ahead for the current batch of files; null while no batch is being restored. */
-    private @Nullable ContentsAhead ahead;
+    /** The reader of the current batch of files; null while no batch is being restored. */
+    private @Nullable BatchReader<Long, Read> ahead;
 
     StateFiles(RestorePlan plan) {
         this.plan = plan;
@@ -124,18 +126,18 @@ final class StateFiles implements EarlierFiles {
                 batch.add(entry);
                 entry = isDirectory(entry) || batch.size() == WINDOW ? null : cursor.next();
             }
-            ahead = new ContentsAhead(plan.stores(), chosen());
+            ahead = BatchReader.of(plan.stores(), CopyAccess.EARLIER, chosen());
         }
 
-        private SequencedMap<Long, Choice> chosen() {
-            SequencedMap<Long, Choice> chosen = new LinkedHashMap<>();
+        private SequencedMap<Long, BatchReader.Item> chosen() {
+            SequencedMap<Long, BatchReader.Item> chosen = new LinkedHashMap<>();
             try {
                 for (Entry entry : batch) {
                     long ino = plan.ino(directory, entry);
                     Choice file = isDirectory(entry) ? null : plan.file(ino);
                     if (file != null
                             && wanted.test(entry.name(), file.inode().item().size())) {
-                        chosen.put(ino, file);
+                        chosen.put(ino, StoredBytes.item(file));
                     }
                 }
             } catch (FsException | IOException e) {
@@ -183,7 +185,11 @@ final class StateFiles implements EarlierFiles {
                                             : ". If a retired store had it, run 'scoutfs archive verify --all"
                                                     + " --repair'"));
         }
-        StoredBytes stored = new StoredBytes(plan.stores(), chosen, ahead == null ? null : ahead.take(ino));
+        StoredBytes stored = new StoredBytes(
+                chosen,
+                () -> ahead != null && ahead.has(ino)
+                        ? ahead.take(ino)
+                        : plan.stores().read(StoredBytes.item(chosen), CopyAccess.EARLIER));
         return new Bytes() {
             @Override
             public long nextData(long offset) throws IOException {

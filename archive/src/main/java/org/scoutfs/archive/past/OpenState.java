@@ -6,19 +6,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.Answerer.Refusal;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.past.EarlierFile.Step;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
 import org.scoutfs.archive.past.HistoryQuestions.Piece;
-import org.scoutfs.archive.pool.Copy;
+import org.scoutfs.archive.pool.BatchReader;
+import org.scoutfs.archive.pool.CopyAccess;
+import org.scoutfs.archive.pool.CopyReader;
+import org.scoutfs.archive.pool.Neighbours;
+import org.scoutfs.archive.pool.Read;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.restore.StoredBytes;
-import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.Errno;
@@ -107,7 +111,7 @@ final class OpenState implements AutoCloseable {
         }
         List<byte[]> way = names(steps);
         List<EarlierFile> files = new ArrayList<>();
-        Map<Long, List<Copy>> small = new LinkedHashMap<>();
+        SequencedMap<Integer, BatchReader.Item> small = new LinkedHashMap<>();
         CatalogLookup.Cursor cursor = lookup.cursor(directory.ino, position);
         Entry entry = cursor.next();
         long bytes = 0;
@@ -120,34 +124,45 @@ final class OpenState implements AutoCloseable {
                 continue;
             }
             Choice exact = ContentsChoice.exact(stores, entry.ino(), inode);
-            if (exact != null && !exact.copies().isEmpty() && inode.item().size() <= SMALL_BYTES) {
-                small.put(
-                        entry.ino(),
-                        exact.copies().stream()
-                                .map(copy ->
-                                        new Copy(copy.store(), copy.record().location()))
-                                .toList());
+            BatchReader.Item item = exact == null || inode.item().size() > SMALL_BYTES ? null : StoredBytes.item(exact);
+            if (item != null && item.copies().stream().anyMatch(copy -> Neighbours.isPacked(copy.location()))) {
+                small.put(files.size(), item);
                 bytes += inode.item().size();
             }
             files.add(EarlierFile.of(entry, rights.restorable(entry.ino(), inode), exact != null));
             bytes += files.getLast().inode().encode().length + entry.name().length;
         }
-        addContents(stores.readSmall(small), files);
+        addContents(small, files);
         return new Page(files, entry == null ? -1 : entry.pos());
     }
 
     /**
-     * Adds the contents of small files to a listing. Contents that are cold, damaged or in a store that is down are
-     * missing here, and the command fetches them with {@link #read}.
+     * Adds the contents of small files to a listing, whose asker must not wait long. The command fetches those with
+     * {@link #read} that are cold, and all that follow a damaged copy or another failure.
+     *
+     * @param small the files to read, by their index in the listing
      */
-    private static void addContents(Map<Long, SmallObjects.Contents> read, List<EarlierFile> files) {
-        files.replaceAll(file -> {
-            SmallObjects.Contents contents = read.get(file.ino());
-            return contents != null
-                            && contents.bytes().length == file.inode().item().size()
-                    ? file.withContents(contents.bytes())
-                    : file;
-        });
+    private void addContents(SequencedMap<Integer, BatchReader.Item> small, List<EarlierFile> files)
+            throws IOException {
+        try (BatchReader<Integer, Read> reader = BatchReader.of(stores, CopyAccess.AHEAD, small)) {
+            for (int index : small.keySet()) {
+                try (CopyReader source = reader.take(index).orThrow()) {
+                    byte[] contents = source.whole();
+                    if (contents != null
+                            && contents.length
+                                    == files.get(index).inode().item().size()) {
+                        files.set(index, files.get(index).withContents(contents));
+                    }
+                    if (source.lastDamage() != null) {
+                        return;
+                    }
+                } catch (ColdObjectException e) {
+                    // Other packs may be warm.
+                } catch (IOException e) {
+                    return;
+                }
+            }
+        }
     }
 
     /**

@@ -1,15 +1,16 @@
 package org.scoutfs.archive.restore;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.pool.BatchReader;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
+import org.scoutfs.archive.pool.Read;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -24,46 +25,47 @@ public final class StoredBytes implements AutoCloseable {
     private static final int BLOCK = 4096;
     private static final MemorySegment ZEROS = MemorySegment.ofArray(new byte[BLOCK]);
 
-    private final StoreSet stores;
-    private final List<Copy> copies;
+    private final StoreSet.Call<Read> opener;
     private final long size;
     private final List<Run> allocated;
-    private @Nullable CopyReader reader;
-    private final Arena arena = Arena.ofShared();
+    private @Nullable Read read;
     private @Nullable MemorySegment buffer;
     private MemorySegment part = MemorySegment.NULL;
     private long partAt = -1;
 
+    /** Creates the contents of a file that is in no batch. The first read opens a copy. */
     public StoredBytes(StoreSet stores, Choice chosen) {
-        this(stores, chosen, null);
+        this(chosen, () -> stores.read(item(chosen), CopyAccess.EARLIER));
     }
 
-    /** @param early the file's complete contents if they have been read ahead, else null */
-    public StoredBytes(StoreSet stores, Choice chosen, byte @Nullable [] early) {
-        this.stores = stores;
-        this.copies = copies(chosen);
+    /**
+     * Creates the contents of a file.
+     *
+     * @param opener is called by the first read, for example to take the file's {@link #item} from a batch
+     */
+    public StoredBytes(Choice chosen, StoreSet.Call<Read> opener) {
+        this.opener = opener;
         this.size = chosen.inode().item().size();
-        if (early != null && early.length == size) {
-            part = MemorySegment.ofArray(early);
-            partAt = 0;
-        }
         List<Run> runs = chosen.inode().runs();
         this.allocated = runs != null
                 ? runs
                 : chosen.outcome() == Outcome.EXACT ? List.of(new Run(0, Math.ceilDiv(size, BLOCK))) : List.of();
     }
 
-    static List<Copy> copies(Choice chosen) {
-        return chosen.copies().stream()
+    /** Returns what a reader is asked for to get the contents of a file. */
+    public static BatchReader.Item item(Choice chosen) {
+        List<Copy> copies = chosen.copies().stream()
                 .map(copy -> new Copy(copy.store(), copy.record().location()))
                 .toList();
+        return new BatchReader.Item(copies, chosen.inode().item().size());
     }
 
     private CopyReader reader() throws IOException {
-        if (reader == null) {
-            reader = stores.read(copies, CopyAccess.EARLIER);
-            reader.expect(reader.endPart());
+        if (read == null) {
+            read = opener.run();
         }
+        CopyReader reader = read.orThrow();
+        reader.expect(reader.endPart());
         if (reader.size() != size) {
             throw new DamagedObjectException("its copy has " + reader.size() + " bytes, and its record says " + size);
         }
@@ -75,7 +77,7 @@ public final class StoredBytes implements AutoCloseable {
         long number = offset / ArchiveStore.PART_BYTES;
         if (partAt != number * ArchiveStore.PART_BYTES) {
             if (buffer == null) {
-                buffer = arena.allocate(Math.min(size, ArchiveStore.PART_BYTES), BLOCK);
+                buffer = MemorySegment.ofArray(new byte[(int) Math.min(size, ArchiveStore.PART_BYTES)]);
             }
             partAt = -1;
             part = reader().readPart(number, buffer);
@@ -105,8 +107,7 @@ public final class StoredBytes implements AutoCloseable {
     public long nextData(long offset) throws IOException {
         long at = offset;
         while (at < size) {
-            long number = at / ArchiveStore.PART_BYTES;
-            long stored = partAt == number * ArchiveStore.PART_BYTES ? number : reader().nextStored(number);
+            long stored = reader().nextStored(at / ArchiveStore.PART_BYTES);
             if (stored > (size - 1) / ArchiveStore.PART_BYTES) {
                 break;
             }
@@ -142,9 +143,8 @@ public final class StoredBytes implements AutoCloseable {
 
     @Override
     public void close() {
-        arena.close();
-        if (reader != null) {
-            reader.close();
+        if (read != null) {
+            read.close();
         }
     }
 }

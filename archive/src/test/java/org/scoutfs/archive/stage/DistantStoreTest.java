@@ -21,13 +21,15 @@ import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.BatchReader;
+import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.Read;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.pool.Traffic;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.restore.ContentsAhead;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.restore.StoredBytes;
@@ -168,11 +170,13 @@ class DistantStoreTest {
     }
 
     private void restore(SequencedMap<Long, ContentsChoice.Choice> files, int size) throws Exception {
-        try (ContentsAhead ahead = new ContentsAhead(f.staging.stores(), files)) {
+        SequencedMap<Long, BatchReader.Item> items = new LinkedHashMap<>();
+        files.forEach((ino, chosen) -> items.put(ino, StoredBytes.item(chosen)));
+        try (BatchReader<Long, Read> ahead = BatchReader.of(f.staging.stores(), CopyAccess.EARLIER, items)) {
             int number = 0;
             for (long ino : files.keySet()) {
                 byte[] bytes = new byte[size];
-                try (StoredBytes stored = new StoredBytes(f.staging.stores(), files.get(ino), ahead.take(ino))) {
+                try (StoredBytes stored = new StoredBytes(files.get(ino), () -> ahead.take(ino))) {
                     assertThat(stored.nextData(0)).isZero();
                     assertThat(stored.read(0, MemorySegment.ofArray(bytes))).isEqualTo(size);
                 }

@@ -190,7 +190,7 @@ public final class ProgramRecalls {
                 if (readsAhead(uid)) {
                     readAhead.recall(ino, uid);
                 }
-            } catch (FsException e) {
+            } catch (FsException | IOException e) {
                 // A failed read-ahead is ignored: the file that the program waits for is staged next, which reports any
                 // problem with it.
             }

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.stage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.scoutfs.archive.pool.Neighbours;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
@@ -111,7 +112,7 @@ final class ReadAhead {
      * Reads ahead for a file that a user's program waits for. A small file is staged here together with its neighbours.
      * For a larger file, only the neighbours are queued.
      */
-    void recall(long ino, int uid) throws FsException {
+    void recall(long ino, int uid) throws FsException, IOException {
         VolumeIndexes indexes = staging.indexes();
         List<FileFacts> found = indexes.facts(List.of(ino), true, (_, _) -> {});
         if (found.isEmpty() || found.getFirst().links().isEmpty()) {
@@ -169,7 +170,7 @@ final class ReadAhead {
     }
 
     private static boolean isBatched(OfflineFile file) {
-        return file.simple() && file.copies().stream().anyMatch(copy -> SmallObjects.isGrouped(copy.location()));
+        return file.simple() && file.copies().stream().anyMatch(copy -> Neighbours.isPacked(copy.location()));
     }
 
     private static boolean isSingle(OfflineFile file) {
@@ -285,7 +286,7 @@ final class ReadAhead {
         Map<Long, Integer> ranks = new LinkedHashMap<>();
         files.forEach(file -> ranks.putIfAbsent(file.ino(), ranks.size()));
         Comparator<OfflineFile> expected = Comparator.comparing(file -> ranks.getOrDefault(file.ino(), 0));
-        return staging.small.plan(files).batches().stream()
+        return SmallStaging.batches(staging, files).stream()
                 .map(batch -> batch.stream().sorted(expected).toList())
                 .filter(batch -> batch.size() >= MIN_BATCH_FILES || batch.contains(files.getFirst()))
                 .sorted(Comparator.comparing(List::getFirst, expected))
@@ -293,7 +294,7 @@ final class ReadAhead {
                 .toList();
     }
 
-    private void stage(List<List<OfflineFile>> batches) throws FsException {
+    private void stage(List<List<OfflineFile>> batches) throws FsException, IOException {
         List<Long> claimed = batches.stream()
                 .flatMap(List::stream)
                 .map(OfflineFile::ino)
@@ -301,7 +302,10 @@ final class ReadAhead {
                 .toList();
         try {
             for (List<OfflineFile> batch : batches) {
-                if (staging.small.stage(batch).contains(batch.getFirst())) {
+                if (!(queue.aheadRecaller()
+                                .stageBatch(batch)
+                                .get(batch.getFirst().ino())
+                        instanceof RecallResult.Staged)) {
                     // The batch is cold, damaged or lacks room. Do not make the program wait for more failures.
                     return;
                 }

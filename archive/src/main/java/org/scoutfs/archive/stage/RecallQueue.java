@@ -16,8 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.StoreSet;
@@ -153,7 +151,7 @@ public final class RecallQueue {
         this.staging = staging;
         this.stores = staging.stores();
         this.recaller = new Recaller(staging);
-        this.aheadRecaller = new Recaller(new Staging(staging, CopyAccess.CHECK));
+        this.aheadRecaller = new Recaller(new Staging(staging, CopyAccess.AHEAD));
         this.threads = threads;
         this.capacity = capacity;
         this.loading = loading;
@@ -174,6 +172,10 @@ public final class RecallQueue {
 
     Recaller recaller() {
         return recaller;
+    }
+
+    Recaller aheadRecaller() {
+        return aheadRecaller;
     }
 
     private Backoff<Long> retries(Priority priority) {
@@ -251,20 +253,25 @@ public final class RecallQueue {
 
     /** Adds requested files. From the next {@link #poll} on they are staged in the order of the store. */
     void request(List<OfflineFile> files, int uid, Listener listener) {
-        List<OfflineFile> own = new ArrayList<>();
+        Map<Long, OfflineFile> own = new LinkedHashMap<>();
         for (OfflineFile file : files) {
             if (goesToLane(file, listener)) {
                 listener.ended(file.ino(), uid, new RecallResult.InLane());
             } else {
-                own.add(file);
+                own.put(file.ino(), file);
                 requested.add(file.ino());
             }
         }
-        SmallStaging.Plan plan = staging.small.plan(own);
+        List<Piece> pieces = new ArrayList<>();
+        for (List<OfflineFile> batch : SmallStaging.batches(staging, List.copyOf(own.values()))) {
+            batch.forEach(file -> own.remove(file.ino()));
+            pieces.add(new Piece(batch, null));
+        }
+        own.values().stream()
+                .sorted(OfflineFile.STORE_ORDER)
+                .forEach(file -> pieces.add(recaller.wholeFilePiece(file)));
         enqueue(
-                Stream.concat(
-                                plan.batches().stream().map(batch -> new Piece(batch, null)),
-                                plan.singles().stream().map(recaller::wholeFilePiece))
+                pieces.stream()
                         .map(piece -> new Queued(piece, uid, Priority.REQUEST, listener, true))
                         .toList(),
                 false);
@@ -472,7 +479,7 @@ public final class RecallQueue {
                 // A request continues before the next one starts, so that each file is read in one go.
                 enqueue(List.of(queued.next(queued.piece)), queued.priority != Priority.PROGRAM);
             } else {
-                end(queued, files, toLane(queued, result));
+                end(queued, files, toLane(queued, files.getFirst(), result));
             }
         } catch (FsException | IOException e) {
             end(queued, files, new RecallResult.Later(e));
@@ -495,31 +502,32 @@ public final class RecallQueue {
         }
     }
 
-    /**
-     * Stages a batch, and returns whether all its files are online. Each file that stays offline gets a job, which
-     * reports the reason.
-     */
-    private boolean runBatch(Queued queued) throws FsException {
-        List<OfflineFile> files = queued.piece.files;
-        List<OfflineFile> left =
-                files.stream().anyMatch(file -> recaller.heldUp(file) != null) ? files : staging.small.stage(files);
-        enqueue(
-                left.stream()
-                        .map(file -> queued.next(recaller.wholeFilePiece(file)))
-                        .toList(),
-                true);
-        Set<Long> offline = left.stream().map(OfflineFile::ino).collect(Collectors.toSet());
-        end(queued, files.stream().filter(file -> !offline.contains(file.ino())).toList(), new RecallResult.Staged());
-        return left.isEmpty();
+    /** Stages a batch, and returns whether all its files are online. Each file that has no result yet gets a job. */
+    private boolean runBatch(Queued queued) throws FsException, IOException {
+        Map<Long, RecallResult> results = recaller.stageBatch(queued.piece.files);
+        List<Queued> jobs = new ArrayList<>();
+        for (OfflineFile file : queued.piece.files) {
+            RecallResult result = results.get(file.ino());
+            if (result == null) {
+                jobs.add(queued.next(recaller.wholeFilePiece(file)));
+            } else {
+                end(queued, List.of(file), toLane(queued, file, result));
+            }
+        }
+        enqueue(jobs, true);
+        return jobs.isEmpty() && results.values().stream().allMatch(RecallResult.Staged.class::isInstance);
     }
 
-    private RecallResult toLane(Queued queued, RecallResult result) throws IOException {
-        OfflineFile file = queued.piece.files.getFirst();
-        return result instanceof RecallResult.Unloaded(UnloadedException where)
-                        && queued.priority == Priority.REQUEST
-                        && loading.add(file, where, queued.listener.isAwaited(file.ino()))
-                ? new RecallResult.InLane()
-                : result;
+    private RecallResult toLane(Queued queued, OfflineFile file, RecallResult result) {
+        try {
+            return result instanceof RecallResult.Unloaded(UnloadedException where)
+                            && queued.priority == Priority.REQUEST
+                            && loading.add(file, where, queued.listener.isAwaited(file.ino()))
+                    ? new RecallResult.InLane()
+                    : result;
+        } catch (IOException e) {
+            return new RecallResult.Later(e);
+        }
     }
 
     private boolean awaitsRoom(Queued queued, OfflineFile file) {

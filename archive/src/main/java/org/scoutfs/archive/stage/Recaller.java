@@ -1,8 +1,12 @@
 package org.scoutfs.archive.stage;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -61,8 +65,7 @@ public final class Recaller {
     }
 
     /** Returns the result for a file that should not be tried now; null if it may be tried. */
-    @Nullable
-    RecallResult heldUp(OfflineFile file) {
+    private @Nullable RecallResult heldUp(OfflineFile file) {
         if (coldObjects.isPaused(file.objects())) {
             return new RecallResult.Cold(file.objects());
         }
@@ -93,16 +96,41 @@ public final class Recaller {
             return job.stageSlice() == StageJob.Outcome.DONE ? done(job) : null;
         } catch (DamagedObjectException e) {
             return lost(file.ino(), Reason.of(e), false);
-        } catch (UnloadedException e) {
-            return new RecallResult.Unloaded(e);
-        } catch (ColdObjectException e) {
-            coldObjects.failed(file.objects());
-            return new RecallResult.Cold(file.objects());
         } catch (IOException e) {
-            return new RecallResult.Later(e);
+            return unavailable(file, e);
         } catch (FsException e) {
             return refused(e, job);
         }
+    }
+
+    /**
+     * Stages files that are {@linkplain OfflineFile#simple simple} together, and returns their results by inode number.
+     * A file without a result needs a job: the volume has not taken it, or its copies are damaged, and only its present
+     * records can show whether it has others.
+     */
+    public Map<Long, RecallResult> stageBatch(List<OfflineFile> files) throws FsException, IOException {
+        Map<Long, RecallResult> results = new HashMap<>();
+        List<OfflineFile> due = new ArrayList<>(files);
+        due.removeIf(file -> results.computeIfAbsent(file.ino(), _ -> heldUp(file)) != null);
+        Set<Long> staged = new SmallStaging(staging).stage(due, (file, why) -> {
+            if (!(why instanceof DamagedObjectException)) {
+                results.put(file.ino(), unavailable(file, why));
+            }
+        });
+        staged.forEach(ino -> results.put(ino, new RecallResult.Staged()));
+        return results;
+    }
+
+    /** Returns the result for a file whose copies cannot be read now, but may be later. */
+    private RecallResult unavailable(OfflineFile file, IOException why) {
+        if (why instanceof UnloadedException where) {
+            return new RecallResult.Unloaded(where);
+        }
+        if (why instanceof ColdObjectException) {
+            coldObjects.failed(file.objects());
+            return new RecallResult.Cold(file.objects());
+        }
+        return new RecallResult.Later(why);
     }
 
     private RecallResult done(StageJob job) throws FsException {

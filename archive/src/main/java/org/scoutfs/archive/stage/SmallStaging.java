@@ -3,44 +3,44 @@ package org.scoutfs.archive.stage;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.files.FileStatus;
+import java.util.function.BiConsumer;
+import org.scoutfs.archive.pool.BatchReader;
 import org.scoutfs.archive.pool.Copy;
-import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.pool.Neighbours;
+import org.scoutfs.archive.pool.Read;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.SmallObjects;
+import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
 
 /**
- * Stages small files that are neighbours in a pack with one request to the store and one call to the mount. This
- * optimization is about thirty times as fast as a {@link StageJob} for each file ({@code bench/run recall}). It fails
- * no file and orders no restores: a file that stays offline gets a job, which reports the reason. Thread-safe.
+ * Stages many small files with one call to the mount. Together with the shared request of {@link Neighbours}, this
+ * optimization is several times as fast as a {@link StageJob} for each file ({@code bench/run recall}). Thread-safe.
  */
-public final class SmallStaging {
+final class SmallStaging {
     /** The maximum number of files in one call to the mount. */
     private static final int CALL_FILES = 512;
 
     private static final int CALL_BYTES = 2 << 20;
+
+    /**
+     * The number of damaged or unreadable files after which a batch ends. Its pack is then probably lost, and each
+     * further file would keep the others waiting for requests of its own.
+     */
+    private static final int MAX_FAULTS = 4;
 
     private final Staging staging;
 
@@ -48,140 +48,71 @@ public final class SmallStaging {
         this.staging = staging;
     }
 
+    /** Divides files into batches that can each be read with one request. It leaves out the files that are in none. */
+    static List<List<OfflineFile>> batches(Staging staging, List<OfflineFile> files) {
+        Map<Long, OfflineFile> simple = new LinkedHashMap<>();
+        files.stream().filter(OfflineFile::simple).forEach(file -> simple.put(file.ino(), file));
+        return Neighbours.group(staging.stores(), items(staging, simple.values())).stream()
+                .map(group -> group.keys().stream().map(simple::get).toList())
+                .toList();
+    }
+
+    private static SequencedMap<Long, BatchReader.Item> items(Staging staging, Collection<OfflineFile> files) {
+        SequencedMap<Long, BatchReader.Item> items = new LinkedHashMap<>();
+        files.forEach(file -> items.put(file.ino(), staging.sources().item(file)));
+        return items;
+    }
+
     /**
-     * A division of files into pieces of work, in the order of the store.
+     * Reads and stages simple files, in the order of the list. It passes over those that have no room, that have
+     * changed, or that consist of zeros and so have to become holes.
      *
-     * @param batches the groups of files that can each be read with one request from the best store that has them
-     * @param singles the files that are in no batch
+     * @param failed receives the files that could not be read
+     * @return the files that are online now
      */
-    record Plan(List<List<OfflineFile>> batches, List<OfflineFile> singles) {}
-
-    Plan plan(List<OfflineFile> files) {
-        Map<Long, OfflineFile> left = new LinkedHashMap<>();
-        files.forEach(file -> left.put(file.ino(), file));
-        List<List<OfflineFile>> batches = new ArrayList<>();
-        for (ArchiveStore store : staging.stores().bestFirst(staging.stores().all())) {
-            for (SmallObjects group : groups(List.copyOf(left.values()), store)) {
-                batches.add(group.locations().stream()
-                        .map(location -> Objects.requireNonNull(
-                                left.remove(location.name().ino())))
-                        .toList());
-            }
-        }
-        return new Plan(
-                batches, left.values().stream().sorted(OfflineFile.STORE_ORDER).toList());
-    }
-
-    private static List<SmallObjects> groups(List<OfflineFile> files, ArchiveStore store) {
-        return SmallObjects.group(files.stream()
-                .filter(OfflineFile::simple)
-                .map(file -> file.locationIn(store))
-                .filter(Objects::nonNull)
-                .toList());
-    }
-
-    /**
-     * Reads and stages one batch of a plan, in the order of the list.
-     *
-     * @return the files that are still offline
-     */
-    List<OfflineFile> stage(List<OfflineFile> batch) throws FsException {
-        if (!staging.space.hasRoom(batch.stream().mapToLong(OfflineFile::bytes).sum(), StageSpace.Claim.REQUEST)) {
-            return batch;
-        }
-        Map<Long, List<Copy>> copies = new LinkedHashMap<>();
-        batch.forEach(file -> copies.put(file.ino(), file.copies()));
-        long seconds = staging.clock.wallTime().seconds();
-        AtomicBoolean answered = new AtomicBoolean();
-        Map<Long, SmallObjects.Contents> read = staging.stores().readSmall(copies, () -> answered.set(true));
-        List<OfflineFile> left =
-                stage(batch, read, copy -> copy.store().staged().add(copy.location(), 0, seconds));
-        for (OfflineFile file : left) {
-            if (answered.get() && file.copies().size() > 1 && !read.containsKey(file.ino())) {
-                noteDamage(file);
-            }
-        }
-        return left;
-    }
-
-    /**
-     * Finds the damaged copy of a file that a store's answer has left out. The file's job may begin with another store,
-     * and would then never meet it.
-     */
-    private void noteDamage(OfflineFile file) throws FsException {
-        StoreSet stores = staging.stores();
-        List<DamagedObjectException> found = new ArrayList<>();
-        boolean hasSound = false;
-        for (FileFacts facts : staging.files().facts(List.of(file.ino()), (_, _) -> {})) {
-            for (ArchiveStore store : file.stores(stores)) {
-                ArchiveRecord record = FileStatus.seenByUser(facts).current(store);
-                if (record == null || stores.isDown(store) || store.layout().needsDrives()) {
-                    continue;
-                }
-                try (CopyReader copy = stores.read(List.of(new Copy(store, record.location())), CopyAccess.CHECK)) {
-                    byte[] buffer = new byte[(int) Math.min(copy.size(), ArchiveStore.PART_BYTES)];
-                    MemorySegment _ = copy.readPart(0, MemorySegment.ofArray(buffer));
-                    hasSound = true;
-                } catch (DamagedObjectException e) {
-                    DamagedCopies.note(staging.volume, store, record, e);
-                    found.add(e);
-                } catch (IOException e) {
-                    // The file's job reports why it cannot be read.
-                }
-            }
-        }
-        if (hasSound && !found.isEmpty()) {
-            staging.logFallback(file.ino(), found.getFirst());
-        }
-    }
-
-    /**
-     * Stages a batch from contents that the caller has already read, by inode number. Returns the files that are still
-     * offline.
-     */
-    public List<OfflineFile> stage(List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read) throws FsException {
-        return stage(batch, read, _ -> {});
-    }
-
-    private List<OfflineFile> stage(
-            List<OfflineFile> batch, Map<Long, SmallObjects.Contents> read, Consumer<Copy> onRead) throws FsException {
+    Set<Long> stage(List<OfflineFile> batch, BiConsumer<OfflineFile, IOException> failed)
+            throws FsException, IOException {
         Set<Long> done = new HashSet<>();
+        if (!staging.space.hasRoom(batch.stream().mapToLong(OfflineFile::bytes).sum(), StageSpace.Claim.REQUEST)) {
+            return done;
+        }
         List<Copy> sources = new ArrayList<>();
         List<StagedFile> call = new ArrayList<>();
         long callBytes = 0;
-        for (OfflineFile file : batch) {
-            SmallObjects.Contents one = read.get(file.ino());
-            Copy source = one == null ? null : sourceOf(file, one.location());
-            if (one == null || source == null) {
-                continue;
-            }
-            onRead.accept(source);
-            MemorySegment contents = MemorySegment.ofArray(one.bytes());
-            // A file of only zeros is left to its job, which makes it a hole.
-            if (!StoredObject.isZero(contents)) {
-                sources.add(source);
-                call.add(new StagedFile(file.ino(), source.location().name().version(), contents));
-                callBytes += file.bytes();
-            }
-            if (call.size() == CALL_FILES || callBytes >= CALL_BYTES) {
-                done.addAll(write(call));
-                call = new ArrayList<>();
-                callBytes = 0;
+        int faults = 0;
+        try (BatchReader<Long, Read> reader = BatchReader.of(staging.stores(), staging.access, items(staging, batch))) {
+            for (int i = 0; i < batch.size() && faults < MAX_FAULTS; i++) {
+                OfflineFile file = batch.get(i);
+                try (Read read = reader.take(file.ino())) {
+                    if (read instanceof Read.Failed(IOException why)) {
+                        failed.accept(file, why);
+                        faults += why instanceof ObjectException && !(why instanceof ColdObjectException) ? 1 : 0;
+                    } else if (add(file, read.orThrow(), call)) {
+                        sources.add(Objects.requireNonNull(read.orThrow().last()));
+                        callBytes += file.bytes();
+                    }
+                }
+                if (call.size() == CALL_FILES || callBytes >= CALL_BYTES) {
+                    done.addAll(write(call));
+                    call = new ArrayList<>();
+                    callBytes = 0;
+                }
             }
         }
         done.addAll(write(call));
         sources.removeIf(source -> !done.contains(source.location().name().ino()));
         staging.markRecalled(sources);
-        return batch.stream().filter(file -> !done.contains(file.ino())).toList();
+        return done;
     }
 
-    private static @Nullable Copy sourceOf(OfflineFile file, CopyLocation read) {
-        for (Copy copy : file.copies()) {
-            if (read.equals(copy.location())) {
-                return copy;
-            }
+    /** Adds a file that was read to the next call, unless it consists of zeros. Returns whether it did. */
+    private boolean add(OfflineFile file, CopyReader source, List<StagedFile> call) {
+        byte[] contents = source.whole();
+        if (contents == null || StoredObject.isZero(MemorySegment.ofArray(contents))) {
+            return false;
         }
-        return null;
+        staging.noteRead(file.ino(), source, 0, true);
+        return call.add(new StagedFile(file.ino(), source.version(), MemorySegment.ofArray(contents)));
     }
 
     private Set<Long> write(List<StagedFile> files) throws FsException {

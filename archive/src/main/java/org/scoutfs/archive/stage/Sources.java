@@ -144,6 +144,23 @@ public final class Sources {
         return stores.read(item, access);
     }
 
+    /**
+     * Returns the item for a file that is {@linkplain OfflineFile#simple simple}. It has only the copies that the
+     * file's records named when it was queued, so their damage does not yet show that the file is lost.
+     */
+    public BatchReader.Item item(OfflineFile file) {
+        return new BatchReader.Item(file.copies(), file.bytes(), null, (copy, damage) -> {
+            try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
+                ArchiveRecord record = ArchiveRecord.of(file.ino(), open, copy.store());
+                if (record != null && record.location().equals(copy.location())) {
+                    DamagedCopies.note(volume, copy.store(), record, damage);
+                }
+            } catch (FsException e) {
+                // The file is gone, or the volume has failed. The next read of the copy meets the damage again.
+            }
+        });
+    }
+
     /** Asks the stores themselves, because the settings may have gone back too, and then name no heir. */
     private List<Copy> inherited(long ino, VolumeFile file, OfflineContents contents, List<ArchiveStore> heirs)
             throws FsException, IOException {

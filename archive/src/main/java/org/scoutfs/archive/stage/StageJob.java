@@ -415,18 +415,12 @@ final class StageJob {
             return;
         }
         Copy from = Objects.requireNonNull(source.last());
-        DamagedObjectException avoided = source.lastDamage();
-        if (avoided != null && damage == null && !fallbackLogged) {
-            fallbackLogged = true;
-            staging.logFallback(ino, avoided);
-        }
+        staging.noteRead(ino, source, part.first(), damage == null && !fallbackLogged);
+        fallbackLogged |= source.lastDamage() != null;
         if (!from.equals(marked) && from.location().name().ino() == ino) {
             staging.markRecalled(List.of(from));
             marked = from;
         }
-        from.store()
-                .staged()
-                .add(from.location(), part.first(), clock.wallTime().seconds());
         if (StoredObject.isZero(contents) && punch(file, offset, offset + PART)) {
             return;
         }

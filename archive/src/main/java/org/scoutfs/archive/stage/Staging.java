@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.files.RecallMark;
@@ -39,7 +40,6 @@ public final class Staging {
     final AgentLog log;
     final BooleanSupplier stop;
     final StageSpace space;
-    final SmallStaging small;
     final LoadRequests loadRequests;
     final PlannedMarks marks;
     final LostFiles lost;
@@ -72,7 +72,6 @@ public final class Staging {
         this.marks = new PlannedMarks(context);
         this.onlineReads = new OnlineReads(volume);
         this.access = CopyAccess.RECALL;
-        this.small = new SmallStaging(this);
         this.lost = new LostFiles(this);
     }
 
@@ -98,7 +97,6 @@ public final class Staging {
         this.lost = others.lost;
         this.onlineReads = others.onlineReads;
         this.access = access;
-        this.small = new SmallStaging(this);
     }
 
     /** Returns a view of this object with another stop condition. */
@@ -152,11 +150,7 @@ public final class Staging {
         };
     }
 
-    public SmallStaging small() {
-        return small;
-    }
-
-    OfflineFile offline(FileFacts file) {
+    public OfflineFile offline(FileFacts file) {
         return OfflineFile.of(file, stores().all());
     }
 
@@ -201,9 +195,19 @@ public final class Staging {
                 .toList());
     }
 
-    void logFallback(long ino, DamagedObjectException damage) {
-        log.problem("a copy of " + volume.name(ino) + " is damaged, so another store is used; 'scoutfs archive verify"
-                + " --repair' replaces it: " + Reason.of(damage));
+    /**
+     * Notes that a part was just read for staging, so that a release soon afterwards need not read it again.
+     *
+     * @param logsDamage whether to log it if the reader has avoided a damaged copy
+     */
+    void noteRead(long ino, CopyReader source, long part, boolean logsDamage) {
+        Copy from = Objects.requireNonNull(source.last());
+        from.store().staged().add(from.location(), part, context.nowSeconds());
+        DamagedObjectException avoided = source.lastDamage();
+        if (avoided != null && logsDamage) {
+            log.problem("a copy of " + volume.name(ino) + " is damaged, so another store is used; 'scoutfs archive"
+                    + " verify --repair' replaces it: " + Reason.of(avoided));
+        }
     }
 
     /** Notes from which copies files are staged. With one store, that matters to their next release only on tape. */

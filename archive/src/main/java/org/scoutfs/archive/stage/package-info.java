@@ -2,7 +2,7 @@
  * Staging: writes the contents of released files from a store back into the volume.
  *
  * <pre>
- *   programs that wait    ProgramRecalls     ┐                         SmallStaging: neighbours in a pack, all at once
+ *   programs that wait    ProgramRecalls     ┐                         SmallStaging: many small files with one call
  *   requests of users     RequestedRecalls   ├─ RecallQueue ─ Recaller
  *   a command             BulkStage          ┘                         StageJob: any file, a slice at a time
  * </pre>
@@ -13,8 +13,10 @@
  * {@code LoadRequests}.
  *
  * <p>A batch takes only files that are small, wholly offline and archived at their present data version, and the volume
- * checks each data version. A file that a batch leaves offline gets a {@code StageJob}, and only jobs order restores
- * and report damage. A request ends only when the contents are durable, or after its failure mark was set.
+ * checks each data version. Batches and jobs read in the same way, so a cold copy or a store that is down is the result
+ * for a file in either. A file gets a {@code StageJob} after its batch only if the volume has not taken it, or if its
+ * copies are damaged: only a job looks at the present records, and so may find that a file is lost. A request ends only
+ * when the contents are durable, or after its failure mark was set.
  */
 @NullMarked
 package org.scoutfs.archive.stage;

@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.pool.Neighbours;
 import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.sim.KnownTree.Node;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -436,7 +436,7 @@ final class Calm {
             for (SimulatedStore store : world.stores) {
                 ArchiveRecord record = life.cluster.call(() -> life.record(file, store));
                 largest = Math.max(largest, record == null ? 0 : store.objectBytes(record));
-                inPack |= record != null && SmallObjects.isGrouped(record.location());
+                inPack |= record != null && Neighbours.isPacked(record.location());
             }
             packed += inPack && isOffline(file) ? 1 : 0;
             // the table of a large object is read with the 64 KiB before it
@@ -471,7 +471,7 @@ final class Calm {
         return reads.stream()
                 .sorted(Comparator.reverseOrder())
                 .limit(Math.max(0, packedFiles - reads.size()))
-                .mapToLong(bytes -> Math.min(bytes, SmallObjects.MAX_GAP_BYTES))
+                .mapToLong(bytes -> Math.min(bytes, Neighbours.MAX_GAP_BYTES))
                 .sum();
     }
 

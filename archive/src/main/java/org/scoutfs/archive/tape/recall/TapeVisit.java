@@ -6,8 +6,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.report.AgentCount;
-import org.scoutfs.archive.stage.OfflineFile;
 import org.scoutfs.archive.stage.RecallResult;
 import org.scoutfs.archive.stage.Recaller;
 import org.scoutfs.archive.stage.Recaller.Piece;
@@ -28,7 +25,6 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
@@ -78,6 +74,9 @@ final class TapeVisit implements TapeReader, CopyAccess {
     private @Nullable Mount mounted;
     private @Nullable CartridgeReader reader;
     private @Nullable Entry current;
+
+    /** The small files that are being staged together, by inode number. */
+    private Map<Long, Entry> batch = Map.of();
 
     /** @param marks whether to note damage in the cartridge record */
     TapeVisit(TapeRecalls recalls, Tape tape, boolean marks, List<Stop> stops) {
@@ -136,12 +135,12 @@ final class TapeVisit implements TapeReader, CopyAccess {
             List<Stop> run = nextRun();
             Set<Long> requested = TapeRecalls.requested(
                     staging.indexes(), run.stream().map(Stop::entry).toList());
-            Set<Long> staged = stageSmall(run, requested);
+            Map<Long, RecallResult> results = stageSmall(run, requested);
             for (Stop stop : run) {
                 long ino = stop.entry().file.ino();
-                if (staged.contains(ino) || !requested.contains(ino)) {
+                if (results.get(ino) instanceof RecallResult.Staged || !requested.contains(ino)) {
                     ended.add(stops.remove().entry());
-                } else if (!stage(stop, mount)) {
+                } else if (!stage(stop, mount, results.get(ino))) {
                     return;
                 }
             }
@@ -179,45 +178,28 @@ final class TapeVisit implements TapeReader, CopyAccess {
         return run;
     }
 
-    /**
-     * Stages the small files among some neighbouring files on the cartridge together.
-     *
-     * @return the files that are online now; the others are staged one by one, which reports what is wrong
-     */
-    private Set<Long> stageSmall(List<Stop> run, Set<Long> requested) throws FsException {
-        List<OfflineFile> files = new ArrayList<>();
-        Map<Long, SmallObjects.Contents> read = new HashMap<>();
-        for (Stop stop : run) {
-            OfflineFile file = stop.entry().file;
-            CopyLocation location = file.locationIn(tape.store());
-            if (!file.simple() || location == null || !requested.contains(file.ino())) {
-                continue;
-            }
-            current = stop.entry();
-            try (StoredObject object = open(new Copy(tape.store(), location))) {
-                byte[] bytes = new byte[(int) object.size()];
-                object.readPart(0, MemorySegment.ofArray(bytes));
-                read.put(file.ino(), new SmallObjects.Contents(location, bytes));
-                files.add(file);
-            } catch (IOException e) {
-                // Staging this file by itself will get the error again, and report it.
-            }
-        }
-        Set<Long> staged = new HashSet<>(read.keySet());
-        staging.small().stage(files, read).forEach(left -> staged.remove(left.ino()));
-        return staged;
+    /** Stages the small files among some neighbouring files on the cartridge together. */
+    private Map<Long, RecallResult> stageSmall(List<Stop> run, Set<Long> requested) throws FsException, IOException {
+        Map<Long, Entry> small = new LinkedHashMap<>();
+        run.stream()
+                .map(Stop::entry)
+                .filter(entry -> entry.file.simple() && requested.contains(entry.file.ino()))
+                .forEach(entry -> small.put(entry.file.ino(), entry));
+        batch = small;
+        return stage.stageBatch(small.values().stream().map(entry -> entry.file).toList());
     }
 
     /**
      * Stages the first of the files that remain to be read from this cartridge.
      *
+     * @param ofBatch the result that the file has from its batch; null if it has none
      * @return false if the reading of the cartridge must end
      */
-    private boolean stage(Stop stop, Mount mount) throws IOException, FsException {
+    private boolean stage(Stop stop, Mount mount, @Nullable RecallResult ofBatch) throws IOException, FsException {
         Entry entry = stop.entry();
         current = entry;
         Piece piece = stage.wholeFilePiece(entry.file);
-        RecallResult result = stage.stageSlice(piece);
+        RecallResult result = ofBatch == null ? stage.stageSlice(piece) : ofBatch;
         for (; result == null; result = stage.stageSlice(piece)) {
             if (givesWay(mount)) {
                 return false;
@@ -328,7 +310,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
     @Override
     public void read(long store, CopyLocation location, TapePiece piece, Member.Part part, MemorySegment to)
             throws IOException {
-        Map<String, String> damaged = Objects.requireNonNull(current).damaged;
+        Map<String, String> damaged =
+                Objects.requireNonNull(batch.getOrDefault(location.name().ino(), current)).damaged;
         String why = damaged.isEmpty() ? null : damaged.get(piece.address() + " " + part.number());
         if (why != null) {
             throw new DamagedObjectException(why);

@@ -43,7 +43,8 @@ public final class DamagedCopies {
 
     /** Whether the copy that a record of this file refers to is marked as damaged. */
     public static boolean isMarked(FileFacts file, ArchiveRecord record) {
-        return markValue(record).equals(file.attribute(markName(record.store())));
+        String mark = file.attribute(markName(record.store()));
+        return mark != null && mark.equals(markValue(record));
     }
 
     /** Whether the file has a mark of damage for a store, be it for its present copy or for a former one. */

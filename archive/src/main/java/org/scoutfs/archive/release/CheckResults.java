@@ -2,10 +2,11 @@ package org.scoutfs.archive.release;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -13,14 +14,13 @@ import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.release.CopyCheck.Finding;
 import org.scoutfs.archive.release.Releaser.Outcome;
 import org.scoutfs.archive.release.Releaser.Result;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.RewrittenObjectException;
-import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.ListAhead;
@@ -28,15 +28,12 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
-/**
- * Runs the {@link CopyCheck} on the copies of a file, and turns any failure into a result and a report. Not
- * thread-safe.
- */
+/** Turns the findings of the {@link CopyCheck} for a file into a result and a report. Not thread-safe. */
 final class CheckResults {
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
-    private final CopyCheck check;
+    private final Map<ArchiveStore, CopyCheck.Inspected> inspected = new ConcurrentHashMap<>();
     private final Holds holds;
     private final Refusals refusals;
     private final boolean dryRun;
@@ -46,7 +43,6 @@ final class CheckResults {
         this.context = context;
         this.volume = context.volume();
         this.stores = context.stores();
-        this.check = new CopyCheck(context);
         this.holds = holds;
         this.refusals = refusals;
         this.dryRun = dryRun;
@@ -57,74 +53,94 @@ final class CheckResults {
         return checking;
     }
 
-    /** Returns a helper that checks the given batches in the background, before their turn comes. */
-    Ahead<EarlyChecks> ahead(List<List<FileStatus>> batches) {
+    /** Returns the check of a batch, which runs when its first finding is needed. */
+    CopyCheck of(List<FileStatus> batch, @Nullable List<VolumeFile.Range> freed) {
+        return new CopyCheck(context, inspected, batch, freed);
+    }
+
+    /**
+     * Returns a helper that checks batches in the background, before their turn comes. This optimization keeps many
+     * files in flight, and so releases them into a distant bucket eight times as fast ({@code bench/run far}).
+     */
+    Ahead<CopyCheck> ahead(List<List<FileStatus>> batches) {
+        Map<List<FileStatus>, Long> bytes = new IdentityHashMap<>();
+        batches.forEach(batch -> bytes.put(batch, dryRun ? 0 : bytesAhead(batch)));
         return new Ahead<>(
                 stores.slowestLink(),
                 new ListAhead<>(
                         batches,
-                        batch -> dryRun || context.isStopped() ? 0 : EarlyChecks.bytes(batch),
-                        batch -> EarlyChecks.of(context, check, batch)));
+                        batch -> context.isStopped() ? 0 : bytes.getOrDefault(batch, 0L),
+                        batch -> of(batch, null).run()));
     }
 
-    EarlyChecks earlyChecks(Ahead<EarlyChecks> ahead, int index, List<FileStatus> batch) throws IOException {
+    /**
+     * Returns how many bytes the check of a batch reads from each store. It counts as huge, and so waits for its turn,
+     * if a file is partly offline, or has a mark of damage that the check may remove.
+     */
+    private static long bytesAhead(List<FileStatus> batch) {
+        return batch.stream().anyMatch(file -> file.state().offline() > 0 || file.hasDamagedCopy())
+                ? Long.MAX_VALUE
+                : batch.stream().mapToLong(file -> file.state().size()).sum();
+    }
+
+    /** Returns the check of a batch whose turn has come. It waits for one that was started ahead. */
+    CopyCheck take(Ahead<CopyCheck> ahead, int index, List<FileStatus> batch) throws IOException {
         checking = true;
         try {
-            EarlyChecks early = ahead.take(index);
-            if (early != null) {
-                return early;
-            }
-            return batch.size() > 1 && !dryRun && !context.isStopped()
-                    ? EarlyChecks.of(context, check, batch)
-                    : new EarlyChecks();
+            CopyCheck early = ahead.take(index);
+            return early == null ? of(batch, null) : early;
         } finally {
             checking = false;
         }
     }
 
     /**
-     * Checks the copies of a file. Returns null if the file, or the given parts of it, may be released; else the result
-     * that says why not.
+     * Returns null if a file may be released, as far as the check has covered it; else the result that says why not.
      */
     @Nullable
-    Result check(FileStatus file, EarlyChecks early, boolean named, @Nullable List<VolumeFile.Range> parts)
-            throws FsException, IOException, InterruptedException {
+    Result check(FileStatus file, CopyCheck check, boolean named) throws FsException, IOException {
         checking = true;
         try {
-            return checkCopies(file, early, named, parts);
+            Result held = holds.heldByStore(file);
+            for (ArchiveStore store : stores.all()) {
+                if (held == null && file.wanted().contains(store.id())) {
+                    held = checkCopy(file, store, check, named);
+                }
+            }
+            return held == null && context.isStopped() ? Result.kept(0) : held;
         } finally {
             checking = false;
         }
     }
 
-    private @Nullable Result checkCopies(
-            FileStatus file, EarlyChecks early, boolean named, @Nullable List<VolumeFile.Range> parts)
-            throws FsException, IOException, InterruptedException {
-        Result held = holds.heldByStore(file);
-        Set<ObjectName> compared = new HashSet<>();
-        for (ArchiveStore store : stores.all()) {
-            if (held != null || !file.wanted().contains(store.id())) {
-                continue;
-            }
-            ArchiveRecord record = Objects.requireNonNull(file.current(store));
-            try {
-                if (dryRun) {
-                    stores.call(store, () -> store.inspect(record.location()));
-                    continue;
-                }
-                StoredObject table = check.requireSound(file, store, record, early, parts);
+    private @Nullable Result checkCopy(FileStatus file, ArchiveStore store, CopyCheck check, boolean named)
+            throws FsException, IOException {
+        ArchiveRecord record = Objects.requireNonNull(file.current(store));
+        Copy copy = new Copy(store, record.location());
+        return switch (dryRun ? inspect(copy) : check.finding(copy)) {
+            case Finding.Safe _ -> {
                 holds.storeAnswers(store.id());
-                VolumeFile.Range differs =
-                        compared.add(record.object()) ? check.firstDifference(file, store, record, early, table) : null;
-                held = differs == null ? null : differs(file, differs, named);
-            } catch (ObjectException e) {
-                held = unsound(file, store, record, e);
-            } catch (IOException e) {
-                rethrowIfOnlyStore(e);
-                held = holds.storeDown(store.id(), e);
+                yield null;
             }
+            case Finding.Differs(VolumeFile.Range bytes) -> differs(file, bytes, named);
+            case Finding.Failed(ObjectException why) -> unsound(file, store, record, why);
+            case Finding.Failed(IOException why) -> {
+                rethrowIfOnlyStore(why);
+                yield holds.storeDown(store.id(), why);
+            }
+            case Finding.Refused(FsException why) -> throw why;
+            case Finding.Unchecked _ -> Result.kept(0);
+        };
+    }
+
+    /** Returns the finding of a dry run, which reads no contents. */
+    private Finding inspect(Copy copy) {
+        try {
+            stores.run(copy.store(), () -> copy.store().inspect(copy.location()));
+            return new Finding.Safe();
+        } catch (IOException e) {
+            return new Finding.Failed(e);
         }
-        return held == null && context.isStopped() ? Result.kept(0) : held;
     }
 
     private Result unsound(FileStatus file, ArchiveStore store, ArchiveRecord record, ObjectException why) {

@@ -283,7 +283,7 @@ public final class Releaser {
         List<FileStatus> small = new ArrayList<>();
         long smallBytes = 0;
         for (FileStatus file : files) {
-            if (!EarlyChecks.isSmall(file.state())) {
+            if (!CopyCheck.isSmall(file.state())) {
                 batches.add(List.of(file));
                 continue;
             }
@@ -302,7 +302,7 @@ public final class Releaser {
             throws FsException, IOException {
         List<FileStatus> checked = new ArrayList<>();
         long checkedBytes = 0;
-        try (Ahead<EarlyChecks> ahead = checks.ahead(batches)) {
+        try (Ahead<CopyCheck> ahead = checks.ahead(batches)) {
             for (int i = 0; i < batches.size(); i++) {
                 List<FileStatus> batch = batches.get(i);
                 // Free the checked files first if the next check was not started ahead, because it may take hours.
@@ -311,10 +311,10 @@ public final class Releaser {
                     checked.clear();
                     checkedBytes = 0;
                 }
-                EarlyChecks early = checks.earlyChecks(ahead, i, batch);
+                CopyCheck check = checks.take(ahead, i, batch);
                 for (FileStatus file : batch) {
                     Result unsafe =
-                            isStopped() ? Result.kept(0) : guarded(file, () -> checks.check(file, early, named, null));
+                            isStopped() ? Result.kept(0) : guarded(file, () -> checks.check(file, check, named));
                     if (unsafe == null) {
                         checked.add(file);
                         checkedBytes += file.state().size();
@@ -357,7 +357,7 @@ public final class Releaser {
                 statuses.read(List.copyOf(context.pressure().uses().keySet()))) {
             FileStatus file = read.forRelease(true);
             if (freed < bytes
-                    && !EarlyChecks.isSmall(file.state())
+                    && !CopyCheck.isSmall(file.state())
                     && holds.isOnlyRead(file)
                     && !refusals.holdsFor(file)) {
                 freed += Objects.requireNonNull(guarded(file, () -> releaseRead(file)))
@@ -368,13 +368,14 @@ public final class Releaser {
         return freed;
     }
 
-    private Result releaseRead(FileStatus file) throws FsException, IOException, InterruptedException {
+    private Result releaseRead(FileStatus file) throws FsException, IOException {
         List<SpaceDemand.Use> readers = context.pressure().uses().getOrDefault(file.ino(), List.of());
         try (VolumeFile open = volume.open(file.ino(), Volume.Access.WRITE)) {
             List<VolumeFile.Range> read =
                     ReadParts.of(open, file.state().size(), file.rule().stub(), readers);
-            Result unsafe =
-                    read.isEmpty() ? Result.of(Outcome.NOTHING) : checks.check(file, new EarlyChecks(), false, read);
+            Result unsafe = read.isEmpty()
+                    ? Result.of(Outcome.NOTHING)
+                    : checks.check(file, checks.of(List.of(file), read), false);
             if (unsafe != null) {
                 return unsafe;
             }
@@ -400,7 +401,7 @@ public final class Releaser {
     @FunctionalInterface
     private interface FileStep {
         @Nullable
-        Result run() throws FsException, IOException, InterruptedException;
+        Result run() throws FsException, IOException;
     }
 
     /** Runs a step on one file, and turns an error of the volume for that file into a result. */
@@ -417,9 +418,6 @@ public final class Releaser {
                 case ETXTBSY -> new Result(Outcome.EXECUTED, 0, Holds.IN_USE_SECONDS);
                 default -> refusals.refuse(file.ino(), Failures.reason(e), true);
             };
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while " + volume.name(file.ino()) + " was checked");
         }
     }
 
@@ -481,7 +479,7 @@ public final class Releaser {
             throws FsException, IOException {
         List<FileRequest.Item> small = files.stream()
                 .filter(file -> !dryRun
-                        && EarlyChecks.isSmall(file.state())
+                        && CopyCheck.isSmall(file.state())
                         && file.rule().stub().equals(Stub.NONE))
                 .map(file -> new FileRequest.Item(file.ino(), file.facts().version()))
                 .toList();

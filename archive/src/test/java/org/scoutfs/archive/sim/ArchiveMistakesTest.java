@@ -85,13 +85,15 @@ class ArchiveMistakesTest {
                         "verifyCatalog",
                         "damaged copies and states",
                         Feature.DAMAGE),
-                leftOut(
-                        7,
-                        "release does not read the copy back",
-                        "release/CheckResults.checkCopies",
-                        "requireSound",
+                Arguments.of(
+                        new Mistake(
+                                "release does not read the copy back",
+                                "archive/release/CopyCheck.isOpened",
+                                "cold",
+                                Edit.TRUE),
                         "has a damaged copy",
-                        Feature.DAMAGE),
+                        7L,
+                        Set.of(Feature.DAMAGE)),
                 leftOut(
                         19,
                         "other users can read a store in a directory",

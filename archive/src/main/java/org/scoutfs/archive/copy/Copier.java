@@ -13,7 +13,6 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.PartSource;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -125,6 +124,7 @@ public final class Copier {
     /**
      * Copies contents from other stores into this store.
      *
+     * @param source a reader that has not failed yet
      * @param state the file's present state, which may show holes that the source has as zeros; null if the file is
      *     gone
      * @return the new copy; null after a stop request
@@ -143,7 +143,9 @@ public final class Copier {
             if (ContentsSum.isAffordable(size, size - stored, false)) {
                 writer.beginSum();
             }
-            return writer.addAll(new Source(source), stop) ? new Copied(writer.finish(), writer.sha256()) : null;
+            return writer.addAll(source, stop) ? new Copied(writer.finish(), writer.sha256()) : null;
+        } catch (IOException e) {
+            throw source.hasFailed() ? new SourceException(e) : e;
         }
     }
 
@@ -157,37 +159,6 @@ public final class Copier {
 
         public IOException why() {
             return (IOException) Objects.requireNonNull(getCause());
-        }
-    }
-
-    private record Source(CopyReader reader) implements PartSource {
-        @Override
-        public long size() {
-            return reader.size();
-        }
-
-        @Override
-        public long endPart() {
-            return reader.endPart();
-        }
-
-        @Override
-        public long nextStored(long part) {
-            return reader.nextStored(part);
-        }
-
-        @Override
-        public void expect(long endPart) {
-            reader.expect(endPart);
-        }
-
-        @Override
-        public MemorySegment readPart(long part, MemorySegment buffer) throws SourceException {
-            try {
-                return reader.readPart(part, buffer);
-            } catch (IOException e) {
-                throw new SourceException(e);
-            }
         }
     }
 

@@ -170,11 +170,16 @@ public final class FileResults {
     public CopyReader openElsewhere(long ino, VolumeFile file, VolumeFile.State state) throws FsException, IOException {
         OfflineContents contents = new OfflineContents(state.version(), state.size(), state.mtime());
         CopyReader source = staging.sources().openElsewhere(ino, file, contents, store);
-        if (source.version() != state.version() || source.size() != state.size()) {
+        if (!isOf(source, state)) {
             source.close();
             throw new IOException("none of the reachable stores has a copy of its present contents");
         }
         return source;
+    }
+
+    /** Whether a reader has the contents that a file has in the given state. */
+    static boolean isOf(CopyReader source, VolumeFile.State state) {
+        return source.version() == state.version() && source.size() == state.size();
     }
 
     /**

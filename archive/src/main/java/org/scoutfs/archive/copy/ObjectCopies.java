@@ -1,17 +1,26 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.Result.Outcome;
-import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.BatchReader;
+import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
+import org.scoutfs.archive.pool.Read;
+import org.scoutfs.archive.stage.OfflineFile;
+import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.Volume;
@@ -30,6 +39,7 @@ final class ObjectCopies {
      */
     private static final long MAX_MEASURED_BYTES = 16L << 20;
 
+    private final Staging staging;
     private final ArchiveStore store;
     private final Copier copier;
     private final FileResults files;
@@ -42,15 +52,61 @@ final class ObjectCopies {
      */
     record Step(@Nullable Result result, Packer.@Nullable Small small) {}
 
-    ObjectCopies(ArchiveContext context, ArchiveStore store, FileResults files) {
+    ObjectCopies(Staging staging, ArchiveStore store, FileResults files) {
+        this.staging = staging;
         this.store = store;
-        this.copier = new Copier(store, context.stop());
+        this.stop = staging.context().stop();
+        this.copier = new Copier(store, stop);
         this.files = files;
-        this.stop = context.stop();
     }
 
     boolean isPacked(VolumeFile.State state) {
         return copier.isPacked(state);
+    }
+
+    /**
+     * Reads the small released files of a group from other stores. It leaves those to {@link #copy} that have changed,
+     * or whose copies are damaged, so that others have to be sought.
+     */
+    Map<Long, Step> readReleased(List<StoreWriter.Item> group) throws FsException, IOException {
+        Map<Long, VolumeFile.State> states = new LinkedHashMap<>();
+        group.stream()
+                .filter(file -> file.elsewhere() && !file.avoidsDevice() && isPacked(file.state()))
+                .forEach(file -> states.put(file.ino(), file.state()));
+        Map<Long, Step> steps = new HashMap<>();
+        if (states.isEmpty() || stop.getAsBoolean()) {
+            return steps;
+        }
+        SequencedMap<Long, BatchReader.Item> items = new LinkedHashMap<>();
+        staging.files().facts(List.copyOf(states.keySet()), (_, _) -> {}).stream()
+                .map(staging::offline)
+                .filter(OfflineFile::simple)
+                .forEach(file -> items.put(file.ino(), staging.sources().item(file)));
+        try (BatchReader<Long, Read> reader = BatchReader.of(staging.stores(), CopyAccess.BACKGROUND, items)) {
+            for (long ino : items.keySet()) {
+                try (Read read = reader.take(ino)) {
+                    Step step = step(ino, Objects.requireNonNull(states.get(ino)), read);
+                    if (step != null) {
+                        steps.put(ino, step);
+                    }
+                }
+            }
+        }
+        return steps;
+    }
+
+    private @Nullable Step step(long ino, VolumeFile.State state, Read read) throws FsException, IOException {
+        return switch (read) {
+            case CopyReader source ->
+                FileResults.isOf(source, state) ? new Step(null, small(ino, state, source)) : null;
+            case Read.Failed(DamagedObjectException _) -> null;
+            case Read.Failed(IOException why) ->
+                new Step(files.withFile(ino, Volume.Access.READ, _ -> files.unavailable(ino, why)), null);
+        };
+    }
+
+    private static Packer.Small small(long ino, VolumeFile.State state, CopyReader source) {
+        return Packer.Small.of(ino, state, Objects.requireNonNull(source.whole()));
     }
 
     Step copy(StoreWriter.Item item) throws FsException, IOException {
@@ -127,19 +183,13 @@ final class ObjectCopies {
         CopyReader source;
         try {
             source = files.openElsewhere(ino, file, state);
-            if (copier.isPacked(state)) {
-                try (CopyReader small = source) {
-                    MemorySegment contents = small.readPart(0, MemorySegment.ofArray(new byte[(int) state.size()]));
-                    return packed(
-                            new Packer.Small(ino, state, PackWriter.encode(Copier.version(ino, state), contents)),
-                            pack);
-                }
-            }
         } catch (IOException e) {
             return files.unavailable(ino, e);
         }
-        try (CopyReader large = source) {
-            return written(ino, state, copier.copy(ino, large, state.mtime(), state));
+        try (source) {
+            return copier.isPacked(state)
+                    ? packed(small(ino, state, source), pack)
+                    : written(ino, state, copier.copy(ino, source, state.mtime(), state));
         } catch (Copier.SourceException e) {
             return files.unavailable(ino, e.why());
         } catch (IOException e) {

@@ -1,7 +1,6 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,21 +16,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.movers.Job;
 import org.scoutfs.archive.movers.SharedQueue;
 import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.Copy;
-import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 
@@ -104,7 +97,7 @@ final class ObjectsWriter implements StoreWriter {
         this.stop = context.stop();
         this.waiting = new SharedQueue<>(
                 context, new Job(Job.Kind.COPY, store.id()), new BatchCopies.Items(context.stores(), wake));
-        this.copies = new ObjectCopies(context, store, files);
+        this.copies = new ObjectCopies(staging, store, files);
         this.large = new LargeCopies(copies, waiting, threads, threadCount, wake);
         this.packer = new Packer(store, context.clock(), PACK_NANOS, wake);
     }
@@ -231,18 +224,15 @@ final class ObjectsWriter implements StoreWriter {
         return group;
     }
 
-    private List<Started> start(List<Item> group) throws FsException {
-        Map<Long, Packer.Small> online = readOnline(group);
-        Map<Long, SmallObjects.Contents> released = readReleased(group);
+    private List<Started> start(List<Item> group) throws FsException, IOException {
+        Map<Long, ObjectCopies.Step> steps = copies.readReleased(group);
+        readOnline(group).forEach((ino, small) -> steps.put(ino, new ObjectCopies.Step(null, small)));
         List<Started> all = new ArrayList<>();
         for (Item file : group) {
-            Packer.Small packed =
-                    released.containsKey(file.ino()) ? pack(file, released.get(file.ino())) : online.get(file.ino());
+            ObjectCopies.Step step = steps.get(file.ino());
             all.add(new Started(
                     file.ino(),
-                    packed == null
-                            ? threads.submit(() -> copies.copy(file))
-                            : CompletableFuture.completedFuture(new ObjectCopies.Step(null, packed))));
+                    step == null ? threads.submit(() -> copies.copy(file)) : CompletableFuture.completedFuture(step)));
         }
         return all;
     }
@@ -265,59 +255,16 @@ final class ObjectsWriter implements StoreWriter {
         Map<Long, Packer.Small> encoded = new HashMap<>();
         for (SmallFile file : volume.readSmall(List.copyOf(small.keySet()), store.recordName())) {
             if (isPackable(Objects.requireNonNull(small.get(file.ino())), file)) {
-                encoded.put(file.ino(), encode(file.ino(), VolumeFile.State.of(file), file.contents()));
+                encoded.put(file.ino(), Packer.Small.of(file.ino(), VolumeFile.State.of(file), file.contents()));
             }
         }
         return encoded;
-    }
-
-    private static Packer.Small encode(long ino, VolumeFile.State state, byte[] contents) {
-        return new Packer.Small(
-                ino, state, PackWriter.encode(Copier.version(ino, state), MemorySegment.ofArray(contents)));
     }
 
     private static boolean isPackable(Item item, SmallFile read) {
         return read.contents().length > 0
                 && read.contents().length <= PackWriter.FILE_BYTES
                 && (!item.unchanged() || read.version() == item.state().version());
-    }
-
-    /** Reads the small released files of a group from other stores, with one request for neighbours in a pack. */
-    private Map<Long, SmallObjects.Contents> readReleased(List<Item> group) throws FsException {
-        List<Long> inos = group.stream()
-                .filter(file -> file.elsewhere()
-                        && file.state().offline() > 0
-                        && copies.isPacked(file.state())
-                        && !stop.getAsBoolean())
-                .map(Item::ino)
-                .toList();
-        if (inos.size() < 2) {
-            return Map.of();
-        }
-        Map<Long, List<Copy>> sources = new LinkedHashMap<>();
-        for (FileFacts facts : staging.files().facts(inos, (_, _) -> {})) {
-            FileStatus file = FileStatus.seenByUser(facts);
-            List<Copy> own = new ArrayList<>();
-            for (ArchiveStore other : staging.stores().all()) {
-                ArchiveRecord record = other.id() == store.id() ? null : file.current(other);
-                if (record != null && !file.isDamaged(record)) {
-                    own.add(new Copy(other, record.location()));
-                }
-            }
-            sources.put(file.ino(), own);
-        }
-        return staging.stores().readSmall(sources);
-    }
-
-    /**
-     * Encodes a small file that was read from another store. Returns null if the file has changed since its copy was
-     * planned.
-     */
-    private static Packer.@Nullable Small pack(Item item, SmallObjects.Contents read) {
-        VolumeFile.State state = item.state();
-        return read.location().name().version() == state.version() && read.bytes().length == state.size()
-                ? encode(item.ino(), state, read.bytes())
-                : null;
     }
 
     private void take(long ino, ObjectCopies.Step step) throws IOException {

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.copy;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,12 @@ import org.scoutfs.host.HostClock;
  */
 final class Packer implements AutoCloseable {
     /** A small file as it was read. */
-    record Small(long ino, VolumeFile.State state, PackWriter.Encoded object) {}
+    record Small(long ino, VolumeFile.State state, PackWriter.Encoded object) {
+        static Small of(long ino, VolumeFile.State state, byte[] contents) {
+            return new Small(
+                    ino, state, PackWriter.encode(Copier.version(ino, state), MemorySegment.ofArray(contents)));
+        }
+    }
 
     private final ArchiveStore store;
     private final HostClock clock;

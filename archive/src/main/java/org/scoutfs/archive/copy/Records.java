@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -124,19 +123,12 @@ final class Records {
         for (Future<Set<Long>> batch : batches) {
             recorded.addAll(Tasks.await(batch));
         }
-        List<Future<Result>> results = new ArrayList<>();
-        for (Written copy : copies) {
-            results.add(
-                    recorded.contains(copy.ino())
-                            ? CompletableFuture.completedFuture(countArchived(copy))
-                            : run(
-                                    copies.size() > BATCH_FILES,
-                                    () -> files.withFile(
-                                            copy.ino(), Volume.Access.READ, file -> setAlone(file, copy))));
-        }
         List<StoreWriter.Done> done = new ArrayList<>();
-        for (int i = 0; i < copies.size(); i++) {
-            done.add(new StoreWriter.Done(copies.get(i).ino(), Tasks.await(results.get(i))));
+        for (Written copy : copies) {
+            Result result = recorded.contains(copy.ino())
+                    ? countArchived(copy)
+                    : files.withFile(copy.ino(), Volume.Access.READ, file -> setAlone(file, copy));
+            done.add(new StoreWriter.Done(copy.ino(), result));
         }
         return done;
     }

@@ -51,6 +51,7 @@ public final class CopyReader implements PartSource, Read {
     private @Nullable Copy last;
 
     private @Nullable DamagedObjectException lastDamage;
+    private boolean hasFailed;
 
     /**
      * A copy that is being read, with its open object and its buffer. If the reader stops waiting for a slow call, that
@@ -192,6 +193,11 @@ public final class CopyReader implements PartSource, Read {
         return lastDamage;
     }
 
+    /** Whether a part could not be read from any copy. */
+    public boolean hasFailed() {
+        return hasFailed;
+    }
+
     @Override
     public void expect(long endPart) {
         expectedEnd = endPart;
@@ -262,6 +268,7 @@ public final class CopyReader implements PartSource, Read {
         } finally {
             attempts.running().forEach(this::abandon);
         }
+        hasFailed = true;
         throw chooseFailure(failures);
     }
 

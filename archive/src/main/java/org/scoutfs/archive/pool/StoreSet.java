@@ -21,12 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FailureDomain;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.Volume;
@@ -353,7 +350,7 @@ public final class StoreSet implements AutoCloseable {
         for (ArchiveStore store : stores.size() == 1 ? List.<ArchiveStore>of() : stores) {
             try {
                 if (!isDown(store)) {
-                    call(store, timeoutNanos, false, () -> {
+                    call(store, timeoutNanos, () -> {
                         store.checkPresent();
                         return true;
                     });
@@ -421,7 +418,7 @@ public final class StoreSet implements AutoCloseable {
      * @throws IOException if the call fails, or the store does not answer in time
      */
     public <T> T call(ArchiveStore store, Call<T> call) throws IOException {
-        return call(store, TIMEOUT_NANOS, false, call);
+        return call(store, TIMEOUT_NANOS, call);
     }
 
     /** Runs a step without a result, in the same way as {@link #call(ArchiveStore, Call)}. */
@@ -441,22 +438,16 @@ public final class StoreSet implements AutoCloseable {
         if (down != null) {
             throw new IOException(down.getMessage(), down);
         }
-        return call(store, StoreHealth.SLOW_NANOS, false, call);
+        return call(store, StoreHealth.SLOW_NANOS, call);
     }
 
-    /**
-     * Calls a store, and updates its health if the call fails or times out.
-     *
-     * @param reads whether the call reads contents, and so may take long on a busy link
-     */
-    private <T> T call(ArchiveStore store, long timeoutNanos, boolean reads, Call<T> call) throws IOException {
+    /** Calls a store, and updates its health if the call fails or times out. */
+    private <T> T call(ArchiveStore store, long timeoutNanos, Call<T> call) throws IOException {
         StoreHealth own = health(store);
         Attempts<ArchiveStore, T> attempt = new Attempts<>(host.clock());
         attempt.start(store, own.isAlone() ? Attempts.Starter.HERE : own::start, call);
         Attempts.Ended<ArchiveStore, T> ended = attempt.next(timeoutNanos);
-        for (long waited = timeoutNanos;
-                ended == null && (reads ? own.isOnlyBusy(waited) : own.isOnlyLimited());
-                waited += timeoutNanos) {
+        while (ended == null && own.isOnlyLimited()) {
             ended = attempt.next(timeoutNanos);
         }
         if (ended == null) {
@@ -489,55 +480,6 @@ public final class StoreSet implements AutoCloseable {
     /** Opens a reader for the given copies, for a caller that does not record damage. */
     public CopyReader read(List<Copy> copies, CopyAccess access) throws IOException {
         return read(new BatchReader.Item(copies, 0), access);
-    }
-
-    /**
-     * Reads small files that are neighbours in packs, with few requests. If a store is cold, slow or down, another one
-     * is used. This method orders no restores and reports no errors: the caller reads the files that are left out with
-     * a {@link CopyReader}, which gives the reason.
-     *
-     * @param files the copies of each file, by inode number
-     * @return the contents that were read and verified, by inode number
-     */
-    public Map<Long, SmallObjects.Contents> readSmall(Map<Long, List<Copy>> files) {
-        return readSmall(files, () -> {});
-    }
-
-    /** Reads small files like {@link #readSmall(Map)}, and runs {@code onAnswer} each time a store has answered. */
-    public Map<Long, SmallObjects.Contents> readSmall(Map<Long, List<Copy>> files, Runnable onAnswer) {
-        Map<Long, SmallObjects.Contents> read = new HashMap<>();
-        Map<Long, List<Copy>> left = new LinkedHashMap<>(files);
-        for (ArchiveStore store : bestFirst(stores)) {
-            List<CopyLocation> locations = left.values().stream()
-                    .flatMap(List::stream)
-                    .filter(copy -> copy.store().id() == store.id())
-                    .map(Copy::location)
-                    .toList();
-            for (SmallObjects group : isDown(store) ? List.<SmallObjects>of() : SmallObjects.group(locations)) {
-                List<Long> inos = group.locations().stream()
-                        .map(location -> location.name().ino())
-                        .toList();
-                boolean hasOthers = inos.stream().allMatch(ino -> hasOtherCopy(files.get(ino), store));
-                long start = host.clock().nanoTime();
-                try {
-                    call(store, hasOthers ? StoreHealth.SLOW_NANOS : TIMEOUT_NANOS, true, () -> group.readWarm(store))
-                            .forEach(one -> read.put(one.location().name().ino(), one));
-                } catch (ColdObjectException e) {
-                    continue;
-                } catch (IOException e) {
-                    break;
-                }
-                health(store).recordRead(host.clock().nanoTime() - start);
-                inos.forEach(left::remove);
-                onAnswer.run();
-            }
-        }
-        return read;
-    }
-
-    private boolean hasOtherCopy(@Nullable List<Copy> copies, ArchiveStore than) {
-        return copies != null
-                && copies.stream().anyMatch(copy -> copy.store().id() != than.id() && !isDown(copy.store()));
     }
 
     /**

@@ -23,7 +23,8 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.ProgramRecalls;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.upkeep.Findings;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
@@ -88,9 +89,13 @@ public final class AgentFixture {
         return TestContexts.of(volume, stores, host, log).until(() -> stop);
     }
 
-    public Verifier verifier(ArchiveStore store, List<ArchiveStore> all, boolean repair)
-            throws FsException, IOException {
-        return new Verifier(context(all), store, repair);
+    /**
+     * Verifies a store as the command does without a budget.
+     *
+     * @param inos the files to verify; none for all files, the catalog and the past
+     */
+    public Findings verify(ArchiveStore store, List<ArchiveStore> all, boolean repair, long... inos) throws Exception {
+        return TestUpkeep.verify(context(all), store, new Verification.Options(repair, false, null), inos);
     }
 
     /** As of an agent that was started just now, and lets no file wait. */

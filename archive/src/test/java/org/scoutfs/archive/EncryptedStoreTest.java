@@ -22,14 +22,13 @@ import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreOpener;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.host.Host;
 

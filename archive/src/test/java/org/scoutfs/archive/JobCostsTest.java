@@ -24,19 +24,16 @@ import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoresFixture;
-import org.scoutfs.archive.prune.Prune;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.RestorePlan;
-import org.scoutfs.archive.retire.Retirement;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.archive.verify.ScheduledVerification;
+import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.upkeep.Retirement;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.libc.NameText;
@@ -126,7 +123,7 @@ class JobCostsTest {
         }
 
         private void askAboutThePast() throws Exception {
-            Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+            Catalog catalog = new Catalog(f.store(A).storage());
             List<byte[]> path = List.of(NameText.encode("busy"), NameText.encode("deleted"));
             List<CatalogState> states = catalog.states();
             assertThat(states).hasSizeGreaterThan(minutes);
@@ -180,7 +177,7 @@ class JobCostsTest {
 
             // The second store has no file, so the restore has to find out whether the first one has.
             f.add(B);
-            Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+            Catalog catalog = new Catalog(f.store(A).storage());
             costs.put(
                     "restore",
                     f.count(

@@ -18,11 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
-import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.format.Timespec;
 
 /** One volume, a store with a file for each object, and a packed one. */

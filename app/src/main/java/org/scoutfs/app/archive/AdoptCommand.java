@@ -59,9 +59,9 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
             }
             for (ArchiveStore store : stores) {
                 if (!Ownership.isOwner(volume, store)) {
-                    CatalogState last = new Catalog(store.storage(), host.clock(), host.random()::nextLong).latest();
+                    CatalogState last = Catalog.of(store, host).latest();
                     ArchiveSettings.read(store).extendPastOf(volume, host.clock(), target.log());
-                    Handover.giveToMounted(host, store, volume);
+                    Handover.giveToMounted(store, volume);
                     if (last != null) {
                         target.log().plain(adviceOnNewerFiles(store, last));
                     }

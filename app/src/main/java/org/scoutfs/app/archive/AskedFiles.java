@@ -29,6 +29,7 @@ import org.scoutfs.bulk.Xattr;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
+import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.NameText;
 

@@ -13,6 +13,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.tape.drives.Attachment;
 import org.scoutfs.archive.tape.drives.TapeAccess;
@@ -169,9 +170,10 @@ final class NewStoreOptions {
                 }
             }
             warnOfServer(control, log);
-            String exposure = control.isRemote()
-                    ? ""
-                    : ArchiveStore.openControl(control, made.id()).exposure();
+            ArchiveStore store = ArchiveStore.openControl(control, made.id());
+            // An empty store needs no verification yet.
+            VerifyState.begunAt(host.clock().wallTime().seconds()).write(store.storage());
+            String exposure = store.exposure();
             if (!exposure.isEmpty()) {
                 log.problem(ArchiveTrouble.exposed(exposure));
             }

@@ -7,9 +7,9 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.prune.ExpiringPast;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.upkeep.Past;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.FsException;
@@ -38,9 +38,10 @@ record PastShortening(List<String> reasons, long newestSeconds) {
                 ArchiveSettings stored = ArchiveSettings.read(store);
                 newest = Math.max(newest, stored.changedSeconds());
                 decided = Math.max(decided, KeepPast.decided(stored));
-                String lost = ExpiringPast.describe(volume, store, stores.clock(), seconds);
+                long now = stores.clock().wallTime().seconds();
+                String lost = new Past(volume, List.of(store), stores.host(), now).expiring(now - seconds);
                 if (!lost.isEmpty()) {
-                    reasons.add("at the next prune, the store " + stores.shown(store.id()) + " loses " + lost);
+                    reasons.add("by the next prunes, the store " + stores.shown(store.id()) + " loses " + lost);
                 }
             } catch (IOException e) {
                 reasons.add(unknown(stores, store.id(), e));

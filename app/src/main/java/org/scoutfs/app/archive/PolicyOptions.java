@@ -5,10 +5,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.common.command.HelpLayout;
+import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.common.value.TimeSpan;
 import picocli.CommandLine.Option;
 
-/** The options of {@code archive settings} that say when files are archived and released. */
+/** The options of {@code archive settings} that say when files are archived, released and verified. */
 final class PolicyOptions {
     @Option(
             names = "--release-after",
@@ -61,6 +62,41 @@ final class PolicyOptions {
                     + " if the agent could free nothing for this long. 0 turns waiting off. Default: 1min.")
     private @Nullable Long spaceWait;
 
+    @Option(
+            names = "--verify-budget",
+            paramLabel = "SIZE",
+            converter = ByteSizes.SizeConverter.class,
+            preprocessor = SettingValues.WithUnit.class,
+            description = "Verify this much of each store in a directory each day. Default: 100G.")
+    private @Nullable Long verifyBudget;
+
+    @Option(
+            names = "--bucket-budget",
+            paramLabel = "SIZE",
+            converter = ByteSizes.SizeConverter.class,
+            preprocessor = SettingValues.WithUnit.class,
+            description = "Verify this much of each bucket each day. The provider may bill that. Default: 1G.")
+    private @Nullable Long bucketBudget;
+
+    @Option(
+            order = HelpLayout.RARE,
+            names = "--verify-every",
+            paramLabel = "TIME",
+            converter = TimeSpan.Unambiguous.class,
+            description =
+                    "Begin to verify all copies again only this long after the last such round began. Default: 30d.")
+    private @Nullable Long verifyEvery;
+
+    @Option(
+            order = HelpLayout.RARE,
+            names = "--verify-max-age",
+            paramLabel = "TIME",
+            converter = TimeSpan.Unambiguous.class,
+            description =
+                    "Warn if a copy goes unverified for this long; in a bucket only if --bucket-budget is set. 0 turns"
+                            + " that off. Default: 1y.")
+    private @Nullable Long verifyMaxAge;
+
     /** Returns the settings that were given on the command line. */
     Map<Setting, Long> given() {
         Map<Setting, Long> given = new EnumMap<>(Setting.class);
@@ -70,6 +106,10 @@ final class PolicyOptions {
         put(given, Setting.KEEP, keep);
         put(given, Setting.SETTLE, settle);
         put(given, Setting.SPACE_WAIT, spaceWait);
+        put(given, Setting.VERIFY_BUDGET, verifyBudget);
+        put(given, Setting.BUCKET_BUDGET, bucketBudget);
+        put(given, Setting.VERIFY_EVERY, verifyEvery);
+        put(given, Setting.VERIFY_MAX_AGE, verifyMaxAge);
         return given;
     }
 

@@ -21,6 +21,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Catalogs;
+import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreOpener;
@@ -322,9 +323,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             StoreSet opened = RestoreStores.open(
                             named, known, only, host.clock().wallTime().seconds(), this::remark)
                     .requireAny(this::remark);
-            lostFsid = RebuiltStores.newestFirst(opened.all(), host.clock())
-                    .getFirst()
-                    .fsid();
+            lostFsid = RebuiltStores.newestFirst(opened.all()).getFirst().fsid();
             if (path == null || into == null) {
                 return restoreVolume(host, opened, Catalogs.of(opened, this::remark));
             }
@@ -469,7 +468,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
         step = Step.DONE;
         made.ruleRemarks.forEach(this::remark);
-        remarkOnGivenUp(opened);
+        remarkOnGivenUp(opened, made.state);
         log.plain("mount it, and run 'scoutfs archive run' there: contents come when they are read");
         return made.unstaged || !whole ? EarlierFilesCommand.KEPT : 0;
     }
@@ -538,15 +537,12 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         return new Made(mount.fsid(), plan.state(), former, secure, result, unstaged, ruleRemarks);
     }
 
-    private void remarkOnGivenUp(StoreSet opened) {
+    private void remarkOnGivenUp(StoreSet opened, CatalogState state) {
         for (ArchiveStore store : opened.all()) {
-            try {
-                if (!store.givenUp().notes().isEmpty()) {
-                    remark("prune has given up copies of removed files when " + store.location()
-                            + " was full; if this state has such files, 'scoutfs archive verify --all' names them");
-                }
-            } catch (IOException e) {
-                remark("cannot read " + store.location() + ": " + Reason.of(e));
+            if (KeepPast.horizon(opened.settings(), store.id()) >= state.unixSeconds()) {
+                remark("prune has given up the past in " + store.location()
+                        + " since this state; if the state has files that were removed by then, 'scoutfs"
+                        + " archive verify --all' names them");
             }
         }
     }

@@ -30,6 +30,7 @@ final class SettingValues {
             case LOW_WATER -> value < 0 ? BELOW_HIGH : value + " %";
             case KEEP_PAST -> value == TimeSpan.FOREVER ? FOREVER : span(value);
             case MIN_COPIES -> Long.toString(value);
+            case VERIFY_BUDGET, BUCKET_BUDGET -> ByteSizes.humanSpaced(value);
             default -> value < 0 ? NEVER : span(value);
         };
     }
@@ -114,7 +115,7 @@ final class SettingValues {
     static final class WithUnit implements IParameterPreprocessor {
         @Override
         public boolean preprocess(Stack<String> words, CommandSpec command, ArgSpec option, Map<String, Object> info) {
-            if (words.size() > 1 && words.get(words.size() - 2).matches("%|[KMGT]i?B/s")) {
+            if (words.size() > 1 && words.get(words.size() - 2).matches("%|[KMGTP]i?B(/s)?|B")) {
                 String number = words.pop();
                 words.push(number + " " + words.pop());
             }

@@ -16,6 +16,7 @@ import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.past.ExpiredSum;
 import org.scoutfs.archive.pool.BatchReader;
 import org.scoutfs.archive.pool.CopyAccess;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.Read;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.restore.ContentsChoice;
@@ -23,7 +24,7 @@ import org.scoutfs.archive.restore.ContentsChoice.Choice;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.StoredBytes;
-import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.catalog.CatalogEntries.Entry;
@@ -180,7 +181,10 @@ final class StateFiles implements EarlierFiles {
                             ? chosen.outcome().text()
                             : "it was not archived yet in that state, or a rule has 'archive = false'; without such a"
                                     + " rule, try a later time with --at"
-                                    + (plan.stores().inheritances().isEmpty()
+                                    + (plan.stores()
+                                                    .settings()
+                                                    .ids(KnownStore.State.RETIRED::equals)
+                                                    .isEmpty()
                                             ? ""
                                             : ". If a retired store had it, run 'scoutfs archive verify --all"
                                                     + " --repair'"));

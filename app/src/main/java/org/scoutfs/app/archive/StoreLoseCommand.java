@@ -5,16 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.pool.Timeouts;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.retire.LostVersions;
 import org.scoutfs.archive.roster.AgentEntry;
 import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.rules.RuleStores;
+import org.scoutfs.archive.upkeep.LostVersions;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.ioctl.VolumePath;
@@ -132,7 +133,7 @@ final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer
     /** The store is given up already, so a failure here does not fail the command. */
     private static void reportLostVersions(VolumeStores stores, KnownStore lost, AgentLog log) {
         try (StoreSet remaining = stores.open(stores.settings())) {
-            log.plain(LostVersions.of(lost.id(), remaining, log).text());
+            log.plain(LostVersions.describe(lost.id(), new ArchiveContext(stores.volume(), remaining, log)));
         } catch (FsException | IOException e) {
             log.problem("it is not known which earlier versions only this store had: " + Reason.of(e));
         }

@@ -1,14 +1,17 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.command.Advice;
@@ -29,8 +32,8 @@ final class StoreTakeover {
     private final Host host;
     private final List<ArchiveStore> stores;
 
-    /** The number of each store's latest state when the restore began. */
-    private final Map<ArchiveStore, Integer> latest = new HashMap<>();
+    /** Each store's latest state when the restore began. */
+    private final Map<ArchiveStore, Optional<CatalogState>> latest = new HashMap<>();
 
     /** @throws FsException EBUSY if the volume that owns the stores is still alive */
     StoreTakeover(Host host, List<ArchiveStore> stores) throws FsException, InterruptedException {
@@ -78,9 +81,9 @@ final class StoreTakeover {
                 return "the volume of " + store.location() + " is mounted at " + mount.mountPoint();
             }
         }
-        CatalogState state = new Catalog(store.storage(), host.clock()).latest();
-        int number = state == null ? -1 : state.number();
-        return latest.computeIfAbsent(store, _ -> number) == number
+        Optional<CatalogState> state =
+                Optional.ofNullable(Catalog.of(store, host).latest());
+        return latest.computeIfAbsent(store, _ -> state).equals(state)
                 ? null
                 : "an agent has archived into " + store.location() + " meanwhile, so its volume is alive";
     }
@@ -96,10 +99,21 @@ final class StoreTakeover {
         Map<ArchiveStore, IOException> failed =
                 requireVolumeGone("the stores stay with it, and the new volume can only stage"
                         + " from them, as after --drill; 'scoutfs archive adopt' gives them to the new one");
+        HistoryId history = HistoryId.after(
+                latest.values().stream()
+                        .flatMap(Optional::stream)
+                        .map(CatalogState::history)
+                        .max(Comparator.naturalOrder())
+                        .orElse(null),
+                host);
         for (ArchiveStore store : stores) {
             try {
                 if (!failed.containsKey(store)) {
-                    Handover.giveToRestored(host, store, state, fsid);
+                    List<Catalog> all = stores.stream()
+                            .filter(other -> !failed.containsKey(other))
+                            .map(other -> Catalog.of(other, host))
+                            .toList();
+                    Handover.giveToRestored(host, store, state, history, all, fsid);
                 }
             } catch (IOException e) {
                 failed.put(store, e);

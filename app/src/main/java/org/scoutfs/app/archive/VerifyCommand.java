@@ -2,19 +2,22 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.verify.LackingCopies;
-import org.scoutfs.archive.verify.ScheduledVerification;
-import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.upkeep.Findings;
+import org.scoutfs.archive.upkeep.LackingCopies;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.output.Output;
@@ -39,10 +42,10 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "With --budget, a run searches for missing objects, and then continues reading where the"
-                    + " last run stopped. A round is one pass over all copies, which may take many runs."
-                    + " scoutfs-verify@MOUNT.timer starts a run each day. Copies on tape are only compared with"
-                    + " the indexes: 'scoutfs tape verify' reads them.",
+            "With --budget, a run searches for missing objects, and then continues reading where the last run stopped."
+                + " A round is one pass over all copies, which may take many runs. The agents make such a run each"
+                + " day, with --repair and the budgets of 'scoutfs archive settings'. Copies on tape are only compared"
+                + " with the indexes: 'scoutfs tape verify' reads them.",
             "",
             "Examples:",
             "  scoutfs archive verify -p /mnt/volume /mnt/volume/a/file",
@@ -142,7 +145,7 @@ public final class VerifyCommand extends FilesCommand {
         for (ArchiveStore store : isForAll() ? context.stores().all() : List.<ArchiveStore>of()) {
             ProtectionCheck.repeat(context.volume(), store, context.nowSeconds(), context.log());
         }
-        boolean sound = budget == null ? verify(context) : verifyWithin(budget, context);
+        boolean sound = verify(context);
         for (StoreSet.Missing store : context.stores().missing()) {
             context.log().plain(Storages.withoutOptions(store.place()) + ": not verified: " + Reason.of(store.why()));
         }
@@ -171,68 +174,64 @@ public final class VerifyCommand extends FilesCommand {
         }
     }
 
-    /** Runs a scheduled verification with a budget in each store. If one store fails, the others are still verified. */
-    private boolean verifyWithin(long bytes, ArchiveContext context) throws FsException, InterruptedException {
-        List<ArchiveStore> stores = context.stores().all();
-        AgentLog log = context.log();
-        ScheduledVerification.Options options =
-                new ScheduledVerification.Options(bytes, every == null ? 0 : every, maxAge, restoreCold, repair);
-        boolean sound = true;
-        for (ArchiveStore store : stores) {
-            String prefix = stores.size() == 1 ? "" : store.location() + ": ";
-            try {
-                ScheduledVerification run = new ScheduledVerification(context, store, options);
-                sound &= run.run();
-                log.plain(prefix + run.summary());
-            } catch (IOException e) {
-                log.problem("cannot verify " + store.location() + ": " + Reason.of(e));
-                sound = false;
-            }
-        }
-        return sound;
+    private Verification.Options options(ArchiveSettings settings, ArchiveStore store) {
+        Verification.Budget usual = Verification.Budget.of(settings, store);
+        return budget == null
+                ? new Verification.Options(repair, true, null)
+                : new Verification.Options(
+                        repair,
+                        restoreCold,
+                        new Verification.Budget(
+                                budget, every == null ? 0 : every, maxAge == null ? usual.maxAgeSeconds() : maxAge));
     }
 
     private boolean verify(ArchiveContext context) throws FsException, IOException, InterruptedException {
         List<ArchiveStore> stores = context.stores().all();
         AgentLog log = context.log();
-        if (repair) {
+        if (repair || budget != null) {
             Ownership.requireOwner(context.volume(), stores);
         }
-        boolean sound = true;
         InodeSet named = new InodeSet();
-        List<Verifier> verifiers = new ArrayList<>();
-        for (ArchiveStore store : stores) {
-            Verifier verifier = new Verifier(context, store, repair);
-            if (all) {
-                verifier.verifyAll();
+        forEachFile((_, ino) -> named.add(ino));
+        Map<ArchiveStore, Verification.Options> options = new LinkedHashMap<>();
+        stores.forEach(store -> options.put(store, options(context.stores().settings(), store)));
+        List<Findings> results = new ArrayList<>();
+        new Verification(context).run(options, isForAll() ? null : named, new Verification.Results() {
+            @Override
+            public void verified(ArchiveStore store, Findings findings, boolean isRoundComplete) {
+                results.add(findings);
+                log.plain((stores.size() == 1 ? "" : store.location() + ": ")
+                        + findings.summary()
+                        + (budget == null
+                                ? ""
+                                : isRoundComplete ? "; the round is complete" : "; the next run goes on"));
             }
-            forEachFile((file, ino) -> {
-                boolean _ = named.add(ino);
-                verifier.add(ino);
-            });
-            verifier.verifyAdded();
-            verifiers.add(verifier);
-        }
-        // Waiting comes only now, so that the cold restores of all stores run in parallel.
-        for (int i = 0; i < stores.size(); i++) {
-            Verifier verifier = verifiers.get(i);
-            verifier.finish();
-            log.plain((stores.size() == 1 ? "" : stores.get(i).location() + ": ") + verifier.summary());
-            // Any user can give a wrong sum, and that must not make the check of a whole volume fail.
-            sound &= verifier.damaged() == 0 && (all || verifier.counts().wrongSums() == 0);
-        }
-        if (verifiers.stream().anyMatch(Verifier::mayRepairHelp)) {
+
+            @Override
+            public void failed(ArchiveStore store, IOException why) throws IOException {
+                if (stores.size() == 1) {
+                    throw why;
+                }
+                log.problem("cannot verify " + store.location() + ": " + Reason.of(why));
+            }
+        });
+        if (results.stream().anyMatch(Findings::mayRepairHelp)) {
             log.problem("to replace damaged copies from the volume or another store, repeat this with --repair");
         }
-        if (all && verifiers.stream().anyMatch(verifier -> verifier.unarchived() > 0)) {
-            log.plain("files that wait for an agent are no damage, and do not count for the exit code:"
-                    + " 'scoutfs archive verify DIR' names them");
+        if (all && results.stream().anyMatch(findings -> findings.unarchived() > 0)) {
+            log.plain("files that wait for an agent are no damage, and do not count for the exit code: 'scoutfs archive"
+                    + " verify DIR' names them");
         }
         long lacking = LackingCopies.report(context, named);
         if (lacking > 0) {
-            log.problem(Counted.of(lacking, "file lacks", "files lack") + " copies: wait for the agent, or run"
-                    + " 'scoutfs archive run --once'. 'scoutfs archive explain FILE' says what a file waits for");
+            log.problem(Counted.of(lacking, "file lacks", "files lack")
+                    + " copies: wait for the agent, or run 'scoutfs archive run --once'. 'scoutfs archive"
+                    + " explain FILE' says what a file waits for");
         }
-        return sound && lacking == 0;
+        // Any user can give a wrong sum, and that must not make the check of a whole volume fail.
+        return lacking == 0
+                && results.size() == stores.size()
+                && results.stream()
+                        .allMatch(findings -> findings.damaged() == 0 && (isForAll() || findings.wrongSums() == 0));
     }
 }

@@ -18,7 +18,6 @@ import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.common.output.Amounts;
@@ -148,14 +147,14 @@ public record StoreFacts(
             if (TapeProgress.of(known) != null) {
                 return Fact.unavailable("'scoutfs tape status' shows when each cartridge was verified");
             }
-            VerifyRound round = lastRound(known);
+            VerifyState.Round round = lastRound(known);
             return new Fact.Known<>(round == null ? 0 : round.beganSeconds());
         });
     }
 
-    static @Nullable VerifyRound lastRound(ArchiveProgress progress) {
+    static VerifyState.@Nullable Round lastRound(ArchiveProgress progress) {
         VerifyState verification = progress.verification();
-        return verification == null ? null : verification.round(VerifyState.Part.READ);
+        return verification == null ? null : verification.complete();
     }
 
     /** Says how far the retirement of the store has come; empty unless it is retiring. */

@@ -17,7 +17,7 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.store.VerifyRound;
+import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.LibraryReport;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.common.output.Amounts;
@@ -122,9 +122,9 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
                 return library(progress)
                         .map(library -> Amounts.bytes(library.counts().bytes()) + " written");
             }
-            VerifyRound round = StoreFacts.lastRound(progress);
+            VerifyState.Round round = StoreFacts.lastRound(progress);
             return progress.space() == null && round != null
-                    ? new Fact.Known<>(Amounts.bytes(round.counts().bytes()) + " verified")
+                    ? new Fact.Known<>(Amounts.bytes(round.bytes()) + " verified")
                     : store.space().map(space -> Amounts.bytes(space.sizeBytes()));
         });
     }

@@ -15,7 +15,6 @@ import org.scoutfs.app.facts.Stores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.common.mounts.MountFacts;
@@ -126,15 +125,12 @@ final class Collector {
     }
 
     private static void add(VerifyState verification, Labels labels, Samples samples) {
-        VerifyRound reading = verification.round(VerifyState.Part.READING);
-        VerifyRound complete = verification.round(VerifyState.Part.READ);
+        VerifyState.Round reading = verification.reading();
+        VerifyState.Round complete = verification.complete();
         if (verification.activeSeconds() != 0) {
             samples.add(Metric.ARCHIVE_VERIFY_ACTIVE, labels, verification.activeSeconds());
         }
-        samples.add(
-                Metric.ARCHIVE_VERIFY_BYTES,
-                labels,
-                reading == null ? 0 : reading.counts().bytes());
+        samples.add(Metric.ARCHIVE_VERIFY_BYTES, labels, reading == null ? 0 : reading.bytes());
         if (complete != null) {
             samples.add(Metric.ARCHIVE_VERIFY_COMPLETE, labels, complete.beganSeconds());
         }

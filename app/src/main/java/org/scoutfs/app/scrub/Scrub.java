@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.verify.ContentsScrub;
+import org.scoutfs.archive.upkeep.ContentsScrub;
 import org.scoutfs.check.ScrubPlace;
 import org.scoutfs.check.VolumeScrub;
 import org.scoutfs.error.FsException;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ScrubFiles;
 import org.scoutfs.app.facts.ScrubRecord;
-import org.scoutfs.archive.verify.ContentsScrub;
+import org.scoutfs.archive.upkeep.ContentsScrub;
 import org.scoutfs.check.VolumeScrub;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;

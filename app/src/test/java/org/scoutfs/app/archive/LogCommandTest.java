@@ -12,7 +12,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -48,7 +47,7 @@ class LogCommandTest {
     @BeforeEach
     void makeStore() throws IOException {
         TestStores.createPacked(store, 7, 77);
-        catalog = new Catalog(new DirectoryStorage(store, 1), new AdjustableClock());
+        catalog = new Catalog(new DirectoryStorage(store, 1));
     }
 
     /** Publishes a state in which the root has one file, or none if it has no name. */

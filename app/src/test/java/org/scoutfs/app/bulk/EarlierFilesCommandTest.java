@@ -26,6 +26,7 @@ import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.format.Timespec;
+import org.scoutfs.fs.Inode;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
 

@@ -2,10 +2,12 @@ package org.scoutfs.archive.agent;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,6 +31,7 @@ import org.scoutfs.archive.status.StrandedSearch;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.threads.Workers;
+import org.scoutfs.archive.upkeep.Schedule;
 import org.scoutfs.archive.volume.AgentMailbox;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -52,6 +55,10 @@ final class AgentSession implements AutoCloseable {
     private static final long HEALTH_MS = 1000;
 
     private static final long STRANDED_MS = 2000;
+
+    /** The time before the first look at whether upkeep is due, and between two such looks. */
+    private static final long UPKEEP_MS = 10 * 60_000;
+
     private static final long JOIN_POLL_MS = 250;
 
     /** How long writing the last state of the catalog may take after a stop request. systemd waits 90 s. */
@@ -149,7 +156,7 @@ final class AgentSession implements AutoCloseable {
             reports.put(store, new StoreReport(volume, store, null, () -> "", options, clock, log));
             return;
         }
-        StoreTasks own = new StoreTasks(staging, store, roster, devices, options, threads);
+        StoreTasks own = new StoreTasks(staging, store, roster, devices, options, threads, tasks);
         tasks.stream()
                 .filter(other -> devices.areShared(other.store(), store))
                 .forEach(other -> own.work().sharesDrivesWith(other.work()));
@@ -249,12 +256,20 @@ final class AgentSession implements AutoCloseable {
                     report.saveIfAllowed();
                     return STATUS_MS;
                 }));
-        tasks.forEach(store -> store.start(tasks));
+        tasks.forEach(StoreTasks::start);
         if (mover != null) {
             mover.start();
         }
         if (!tasks.isEmpty()) {
             threads.loop("archive-release", "cannot release files, will try again", this::release);
+            Schedule upkeep = new Schedule(context.until(() -> threads.isEnding() || !isReleasingAgent()));
+            threads.loop("archive-upkeep", "cannot verify or prune the stores, will try again", () -> {
+                threads.pause(UPKEEP_MS);
+                if (isReleasingAgent() && !threads.isEnding()) {
+                    upkeep.step();
+                }
+                return 0;
+            });
             threads.loop(
                     "archive-stranded",
                     "cannot search for files without a copy",
@@ -368,8 +383,24 @@ final class AgentSession implements AutoCloseable {
                         })
                         .down());
         working.removeAll(down.keySet());
-        StoreSteps.Outcome<StoreTasks> states =
-                steps.run(working, StoreTasks::store, LAST_HANG_NANOS, late, store -> store.lastState(late));
+        Set<StoreTasks> behind = new HashSet<>();
+        for (StoreTasks one : StoreTasks.localFirst(working)) {
+            StoreSteps.Outcome<StoreTasks> state = steps.run(
+                    List.of(one),
+                    StoreTasks::store,
+                    LAST_HANG_NANOS,
+                    late,
+                    store -> store.catalog().addState(store::lastPass, late));
+            down.putAll(state.down());
+            behind.addAll(state.incomplete());
+        }
+        working.removeAll(down.keySet());
+        StoreSteps.Outcome<StoreTasks> states = steps.run(
+                working,
+                StoreTasks::store,
+                LAST_HANG_NANOS,
+                late,
+                store -> store.finish(late) && !behind.contains(store));
         down.putAll(states.down());
         for (StoreTasks store : held) {
             IOException why = down.get(store);

@@ -11,7 +11,7 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.release.BatchReleases;
 import org.scoutfs.archive.stage.Staging;
-import org.scoutfs.archive.verify.BatchReads;
+import org.scoutfs.archive.upkeep.CopyScan;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.error.FsException;
 
@@ -57,7 +57,7 @@ final class MoverWork implements Mover.Jobs {
                 && switch (job.kind()) {
                     case COPY -> of(job).filter(StoreTasks::isStandingBy).isPresent();
                     case VERIFY ->
-                        of(job).filter(own -> BatchReads.isShared(stores, own.store()))
+                        of(job).filter(own -> CopyScan.isShared(stores, own.store()))
                                 .isPresent();
                     case STAGE, RELEASE -> stores.all().stream().anyMatch(store -> !stores.isDown(store));
                 };
@@ -68,7 +68,7 @@ final class MoverWork implements Mover.Jobs {
         StoreTasks own = of(batch.job()).orElse(null);
         return switch (batch.job().kind()) {
             case COPY -> own == null ? Set.of() : own.copy(batch, staging.until(context.stop()));
-            case VERIFY -> own == null ? Set.of() : BatchReads.run(batch, context, own.store());
+            case VERIFY -> own == null ? Set.of() : CopyScan.readFor(batch, context, own.store());
             case STAGE -> recalls.stage(batch, context.stop());
             case RELEASE -> BatchReleases.run(batch, context, recalls::isStaging);
         };

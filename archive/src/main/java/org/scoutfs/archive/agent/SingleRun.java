@@ -128,15 +128,15 @@ final class SingleRun {
     }
 
     private void copyIntoAll() throws FsException, InterruptedException {
+        step(all, this::awaitIndex);
+        // Each cartridge that fills up in this run needs a state of the catalog.
+        for (StoreTasks one :
+                all.stream().filter(store -> devices.has(store.store())).toList()) {
+            step(List.of(one), store -> store.catalog().addState(() -> {}, threads::isEnding) || !threads.isEnding());
+        }
         step(all, store -> {
-            boolean indexed = awaitIndex(store);
-            if (devices.has(store.store())) {
-                // Write a state of the catalog before copying, because each cartridge that fills up in this run needs
-                // one.
-                store.catalog().addState(() -> {}, threads::isEnding);
-            }
             left.put(store, store.pass(true));
-            return indexed;
+            return true;
         });
     }
 
@@ -159,14 +159,30 @@ final class SingleRun {
         return Tasks.await(review);
     }
 
-    /** Updates the catalogs. This follows the copies into all stores, so that each catalog has all their records. */
+    /** Archives the files that have changed during the run. */
+    private void flushAll() throws FsException, InterruptedException {
+        StoreSteps.Outcome<StoreTasks> _ = steps.run(
+                all.stream().filter(StoreTasks::isWorking).toList(),
+                StoreTasks::store,
+                StoreSet.TIMEOUT_NANOS,
+                () -> false,
+                store -> {
+                    left.put(store, 1L);
+                    left.put(store, store.pass(true));
+                    return true;
+                });
+    }
+
+    /** Updates the catalog. This follows the copies into all stores, so that it has all their records. */
     private void saveStates() throws FsException, IOException, InterruptedException {
-        step(all, store -> {
-            boolean current = store.catalog().addState(() -> left.put(store, store.pass(true)), threads::isEnding);
-            store.catalog().merge();
-            store.work().finish();
-            return current && left.getOrDefault(store, 0L) == 0;
-        });
+        for (StoreTasks one : StoreTasks.localFirst(all)) {
+            step(List.of(one), store -> {
+                boolean current = store.catalog().addState(this::flushAll, threads::isEnding);
+                store.catalog().merge();
+                return current;
+            });
+        }
+        step(all, store -> store.finish(threads::isEnding) && left.getOrDefault(store, 0L) == 0);
         List<IOException> failures = List.copyOf(down.values());
         if (!failures.isEmpty()) {
             failures.subList(0, failures.size() - 1)
@@ -209,6 +225,9 @@ final class SingleRun {
                 volume.sync();
                 saved &= store.catalog().addState(() -> {}, threads::isEnding);
             }
+        }
+        for (StoreTasks store : all.stream().anyMatch(one -> devices.has(one.store())) ? all : List.<StoreTasks>of()) {
+            saved &= store.catalog().copyStates(threads::isEnding);
         }
         return devices.awaitCatalogs() && saved;
     }

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.threads.Tasks;
@@ -17,6 +19,7 @@ import org.scoutfs.error.FsException;
 /** Runs one step for several stores at the same time, and does not wait for a store that hangs. */
 final class StoreSteps {
     private static final long POLL_MS = 500;
+    private static final long OTHERS_HANG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final StoreSet stores;
     private final SessionThreads threads;
@@ -77,5 +80,14 @@ final class StoreSteps {
             }
         }
         return outcome;
+    }
+
+    /** Runs a step for a store whose failure must not hold up the caller. Returns why it has failed, or null. */
+    @Nullable
+    IOException runOne(ArchiveStore store, BooleanSupplier late, Step<ArchiveStore> step)
+            throws FsException, InterruptedException {
+        return run(List.of(store), one -> one, OTHERS_HANG_NANOS, late, step)
+                .down
+                .get(store);
     }
 }

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,8 @@ final class StoreTasks {
     /** How long the catalog waits for the archivers to complete their packs before it writes a state. */
     private static final long FLUSH_MS = 10_000;
 
+    private static final long CATALOG_POLL_MS = 1000;
+
     /** How long the last pass after a stop request may keep copying files. */
     private static final long LAST_COPIES_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -43,6 +46,9 @@ final class StoreTasks {
     private final Workers copies;
     private final StoreWork work;
     private final CatalogWork catalog;
+
+    /** The tasks of all stores. A state of the catalog has the records of all stores, so it waits for their packs. */
+    private final List<StoreTasks> all;
 
     /**
      * Held during a pass of the archiver. It is needed because the last pass runs on a different thread than the
@@ -70,7 +76,9 @@ final class StoreTasks {
             RosterWork roster,
             Devices devices,
             AgentOptions options,
-            SessionThreads threads) {
+            SessionThreads threads,
+            List<StoreTasks> all) {
+        this.all = all;
         this.roster = roster;
         this.context = staging.context();
         this.options = options;
@@ -92,7 +100,13 @@ final class StoreTasks {
                         files -> devices.writer(store, files, copies, this::isHeld))
                 : new Archiver(own, store, history, copying, copies, threads::wake);
         this.work = new StoreWork(context, store, roster, history, archiver, devices.states(store));
-        this.catalog = new CatalogWork(context, work, devices.states(store));
+        this.catalog = new CatalogWork(
+                context,
+                work,
+                devices.states(store),
+                new StoreSteps(context.stores(), threads),
+                options.catalogMs(),
+                () -> all);
     }
 
     ArchiveStore store() {
@@ -134,13 +148,8 @@ final class StoreTasks {
         return work.isHeld() && !work.isFailing() && !context.stores().isDown(store);
     }
 
-    /**
-     * Starts the threads of this store.
-     *
-     * @param all the tasks of all stores. A state of the catalog has the records of all stores, so it waits for their
-     *     packs
-     */
-    void start(List<StoreTasks> all) {
+    /** Starts the threads of this store. */
+    void start() {
         threads.loop(
                 "archive-store",
                 "the store " + store.location() + " cannot be used, will try again",
@@ -152,7 +161,7 @@ final class StoreTasks {
                                         || work.archiver().isDue()
                                         || context.pressure().isUrgent() && !hurried));
         String failure = "the catalog of names in " + store.location() + " is not up to date";
-        threads.loop("archive-catalog", failure, () -> keepCatalog(all));
+        threads.loop("archive-catalog", failure, this::keepCatalog);
         threads.loop("archive-merge", failure, this::merge, () -> mergeDue);
     }
 
@@ -192,14 +201,13 @@ final class StoreTasks {
         }
     }
 
-    private long keepCatalog(List<StoreTasks> all) throws InterruptedException {
+    private long keepCatalog() throws InterruptedException {
         threads.pause(options.catalogMs(), this::isHeld);
-        if (!threads.isEnding()) {
-            catalog.addState(() -> awaitFlush(all), threads::isEnding);
+        if (!threads.isEnding() && catalog.poll(this::awaitFlush, threads::isEnding)) {
             mergeDue = true;
             threads.wake();
         }
-        return isHeld() ? options.catalogMs() : 0;
+        return isHeld() ? Math.min(CATALOG_POLL_MS, options.catalogMs()) : 0;
     }
 
     private long merge() {
@@ -210,7 +218,7 @@ final class StoreTasks {
         return Long.MAX_VALUE;
     }
 
-    private void awaitFlush(List<StoreTasks> all) throws InterruptedException {
+    private void awaitFlush() throws InterruptedException {
         Map<StoreTasks, Long> asked = new LinkedHashMap<>();
         all.forEach(tasks -> asked.put(tasks, tasks.flushesAsked.incrementAndGet()));
         threads.wake();
@@ -236,11 +244,20 @@ final class StoreTasks {
     }
 
     /**
-     * Writes the volume's latest changes into the catalog, and returns whether the catalog is up to date. This is the
-     * second step of an orderly stop.
+     * Sorts stores so that those in directories come first, because the first one writes the state that the others
+     * copy.
      */
-    boolean lastState(BooleanSupplier late) throws FsException, IOException, InterruptedException {
-        boolean current = catalog.addState(this::lastPass, late);
+    static List<StoreTasks> localFirst(List<StoreTasks> some) {
+        return some.stream()
+                .sorted(Comparator.comparing(tasks -> tasks.store.storage().isRemote()))
+                .toList();
+    }
+
+    /**
+     * Copies the last states from the other stores, and saves the position. Returns whether the catalog is up to date.
+     */
+    boolean finish(BooleanSupplier late) throws FsException, IOException, InterruptedException {
+        boolean current = catalog.copyStates(late);
         work.finish();
         return current;
     }

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import org.scoutfs.archive.catalog.CatalogKeeper;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.BusyNames;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -63,14 +64,14 @@ final class UnsavedFiles {
     }
 
     /** Examines one catalog record. A later catalog record for the same inode or entries replaces an earlier one. */
-    void add(CatalogRecord record) throws FsException {
+    void add(CatalogRecord record, @Nullable CatalogInode inode) {
         if (record.kind() == CatalogRecord.Kind.ENTRIES) {
             entries.remove(record);
             if (fits(record)) {
                 entries.add(record);
             }
-        } else if (record.kind() == CatalogRecord.Kind.INODE) {
-            add(record, CatalogInode.decode(record.value()));
+        } else if (inode != null) {
+            addInode(record, inode);
         }
     }
 
@@ -82,7 +83,7 @@ final class UnsavedFiles {
         return true;
     }
 
-    private void add(CatalogRecord record, CatalogInode inode) {
+    private void addInode(CatalogRecord record, CatalogInode inode) {
         long ino = record.ino();
         InodeItem item = inode.item();
         changed.remove(ino);
@@ -109,16 +110,16 @@ final class UnsavedFiles {
     }
 
     /**
-     * Adds interim copies to the catalog's new state for file names whose files are replaced too often to be archived.
+     * Saves interim copies for the names whose files are replaced too often to be archived.
+     *
+     * @param changed the inodes that have got the interim records of other stores
+     * @return the inodes with their new records
      */
-    void saveBusyNames(CatalogKeeper state) throws FsException, IOException {
+    Map<Long, CatalogInode> saveBusyNames(Map<Long, CatalogInode> changed) throws FsException, IOException {
         names.stopWatching(filled);
-        if (withoutCopy.isEmpty()) {
-            return;
-        }
         // The entries are sorted by position, so the newer entry of a replaced name comes last and wins.
         Map<BusyNames.Name, Long> inos = new LinkedHashMap<>();
-        for (CatalogRecord record : entries) {
+        for (CatalogRecord record : withoutCopy.isEmpty() ? Set.<CatalogRecord>of() : entries) {
             for (CatalogEntries.Entry entry :
                     CatalogEntries.decode(record.value()).entries()) {
                 if (withoutCopy.containsKey(entry.ino())) {
@@ -126,12 +127,20 @@ final class UnsavedFiles {
                 }
             }
         }
+        Map<Long, CatalogInode> saved = new TreeMap<>();
         for (Map.Entry<BusyNames.Name, Long> name : inos.entrySet()) {
             long ino = name.getValue();
-            CatalogInode saved = names.saveIfBusy(name.getKey(), ino, Objects.requireNonNull(withoutCopy.get(ino)));
-            if (saved != null) {
-                state.replace(new CatalogRecord(ino, CatalogRecord.Kind.INODE, 0, saved.encode()));
+            CatalogInode inode = names.saveIfBusy(
+                    name.getKey(), ino, changed.getOrDefault(ino, Objects.requireNonNull(withoutCopy.get(ino))));
+            if (inode != null) {
+                saved.put(ino, inode);
             }
         }
+        return saved;
+    }
+
+    /** Returns whether any file has no copy at all. */
+    boolean lacksCopies() {
+        return !withoutCopy.isEmpty();
     }
 }

@@ -4,31 +4,36 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.segment.BlockCache;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.RecordSorter;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.LaterFormatException;
-import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.catalog.CatalogEntries;
-import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogSource;
-import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.host.HostThreads;
 
 /**
- * The catalog in a store: the names and inodes of a volume at many moments. Thread-safe, and any number of processes
- * may use it.
+ * One store's copy of the catalog: the names and inodes of a volume at many moments. Thread-safe, and any number of
+ * processes may use it.
  */
 public final class Catalog {
     static final String FOLDER = "catalog/";
@@ -36,20 +41,14 @@ public final class Catalog {
     private static final String REBUILD = FOLDER + "rebuild";
 
     private final ObjectStorage storage;
-    private final HostClock clock;
+
     private final StoredSegments segments;
     private final StoredStates states;
     private final CatalogMerger merger;
     private final @Nullable StateListing remembered;
 
-    /** Receives inodes. */
-    @FunctionalInterface
-    public interface InodeVisitor {
-        void inode(long ino, CatalogInode inode) throws FsException, IOException;
-    }
-
-    public Catalog(ObjectStorage storage, HostClock clock) {
-        this(storage, clock, new SecureRandom()::nextLong);
+    public Catalog(ObjectStorage storage) {
+        this(storage, new SecureRandom()::nextLong);
     }
 
     /**
@@ -57,24 +56,28 @@ public final class Catalog {
      *
      * @param ids returns random ids for new segments
      */
-    public Catalog(ObjectStorage storage, HostClock clock, LongSupplier ids) {
-        this(storage, clock, ids, null, null);
+    public Catalog(ObjectStorage storage, LongSupplier ids) {
+        this(storage, ids, null, null);
+    }
+
+    /** Opens the catalog of a store of any version. */
+    public static Catalog of(ArchiveStore store, Host host) {
+        return new Catalog(store.catalogStorage(), host.random()::nextLong);
     }
 
     /** Opens a catalog for a writer of large segments, which other threads then compress. */
     public static Catalog forWriting(ObjectStorage storage, Host host) {
-        return new Catalog(storage, host.clock(), host.random()::nextLong, null, host.threads());
+        return new Catalog(storage, host.random()::nextLong, null, host.threads());
     }
 
     private Catalog(
             ObjectStorage storage,
-            HostClock clock,
             LongSupplier ids,
             @Nullable StateListing remembered,
             @Nullable HostThreads compressors) {
         this.remembered = remembered;
         this.storage = storage;
-        this.clock = clock;
+
         this.segments = new StoredSegments(storage, ids, compressors);
         this.states = new StoredStates(storage, remembered);
         this.merger = new CatalogMerger(segments, states);
@@ -85,7 +88,7 @@ public final class Catalog {
      * {@link #forgetStates}.
      */
     public static Catalog remembering(ObjectStorage storage, HostClock clock) {
-        return new Catalog(storage, clock, new SecureRandom()::nextLong, new StateListing(storage), null);
+        return new Catalog(storage, new SecureRandom()::nextLong, new StateListing(storage, clock), null);
     }
 
     /** Makes the next call list all states again. Call it when a state cannot be read. */
@@ -99,6 +102,19 @@ public final class Catalog {
         return storage;
     }
 
+    StoredSegments storedSegments() {
+        return segments;
+    }
+
+    StoredStates storedStates() {
+        return states;
+    }
+
+    /** Returns the place of this copy, for messages. */
+    public String location() {
+        return Storages.withoutOptions(storage.location());
+    }
+
     /** Returns the states that can be restored as a whole, oldest first. */
     public List<CatalogState> states() throws IOException {
         return states.list();
@@ -109,45 +125,44 @@ public final class Catalog {
         return states.listAll();
     }
 
-    /**
-     * Returns {@link #allStates} in one list per history. A new history begins where the volume went back or was
-     * restored. Only within one list does an inode number always mean the same file.
-     */
+    /** Returns {@link #allStates} in one list for each history. */
     public List<List<CatalogState>> histories() throws IOException {
-        StoreHistory history = StoreHistory.read(storage);
-        List<List<CatalogState>> histories = new ArrayList<>();
-        CatalogState before = null;
-        for (CatalogState state : states.listAll()) {
-            if (before == null || !isSameHistory(history, before, state)) {
-                histories.add(new ArrayList<>());
+        return histories(states.listAll());
+    }
+
+    /** Divides sorted states into one list for each history. */
+    public static List<List<CatalogState>> histories(Collection<CatalogState> sorted) {
+        return List.copyOf(sorted.stream()
+                .collect(Collectors.groupingBy(CatalogState::history, TreeMap::new, Collectors.toList()))
+                .values());
+    }
+
+    /** Returns all states, each with the time at which this store got it. */
+    public Map<CatalogState, Long> storedTimes() throws IOException {
+        Map<CatalogState, Long> times = new HashMap<>();
+        storage.forEach(CatalogState.FOLDER, object -> {
+            CatalogState state = CatalogState.parse(object.name());
+            if (state != null) {
+                times.put(state, state.storedSeconds() == 0 ? object.modifiedSeconds() : state.storedSeconds());
             }
-            histories.getLast().add(state);
-            before = state;
-        }
-        return histories;
-    }
-
-    /** Returns the states of the store's current history, oldest first. */
-    public List<CatalogState> lastHistory() throws IOException {
-        List<List<CatalogState>> all = histories();
-        StoreHistory history = StoreHistory.read(storage);
-        int first = history == null ? 0 : history.firstState();
-        return all.isEmpty() || all.getLast().getFirst().number() < first ? List.of() : all.getLast();
-    }
-
-    private static boolean isSameHistory(@Nullable StoreHistory history, CatalogState before, CatalogState next) {
-        // A store may have no record of its histories, so a falling seq also counts as the start of a new history.
-        boolean wentBack = before.number() != next.number() && Long.compareUnsigned(next.seq(), before.seq()) < 0;
-        return !wentBack
-                && (history == null
-                        || !history.equals(StoreHistory.DAMAGED)
-                                && history.inSameHistory(before.number(), next.number()));
+            return true;
+        });
+        return times;
     }
 
     /** Returns the latest state, or null if there is none yet. */
     public @Nullable CatalogState latest() throws IOException {
-        List<CatalogState> all = states.list();
-        return all.isEmpty() ? null : all.getLast();
+        return latest(states.list());
+    }
+
+    /** Returns the latest of some sorted states, or null if there are none. */
+    public static @Nullable CatalogState latest(List<CatalogState> sorted) {
+        List<CatalogState> ends = histories(sorted).stream().map(List::getLast).toList();
+        // Among the histories that stores wrote side by side, the time decides.
+        return ends.stream()
+                .filter(end -> ends.stream().noneMatch(other -> other.follows(end)))
+                .min(CatalogState.NEWEST_FIRST)
+                .orElse(null);
     }
 
     /**
@@ -165,8 +180,12 @@ public final class Catalog {
     public @Nullable CatalogState at(long unixSeconds, List<byte[]> path) throws FsException, IOException {
         CatalogState whole = at(unixSeconds);
         SegmentReaders readers = readers();
-        for (CatalogState state : states.listThinned().reversed()) {
-            if (state.unixSeconds() <= unixSeconds && (whole == null || state.number() > whole.number())) {
+        for (CatalogState state : states.listAll().stream()
+                .filter(CatalogState::thinned)
+                .sorted(CatalogState.NEWEST_FIRST)
+                .toList()) {
+            if (state.unixSeconds() <= unixSeconds
+                    && (whole == null || state.follows(whole) || state.unixSeconds() > whole.unixSeconds())) {
                 CatalogLookup lookup = lookup(state, readers);
                 List<CatalogEntries.Entry> found = lookup.path(path);
                 if (!found.isEmpty()
@@ -194,21 +213,15 @@ public final class Catalog {
     }
 
     /**
-     * Publishes an existing state again as the latest, for a volume that was restored from it. That volume counts its
-     * changes from the start, so the next update reads all of it.
+     * Begins a history with the records of an existing state.
      *
-     * @throws org.scoutfs.archive.store.DamagedObjectException if the state was pruned
+     * @param seq 0 for a volume that was restored from the state. It counts its changes from the start, so the next
+     *     update reads all of it
+     * @throws DamagedObjectException if the state was pruned
      */
-    public CatalogState republish(CatalogState state) throws IOException {
-        return states.republish(state, clock.wallTime().seconds());
-    }
-
-    /**
-     * Publishes an existing state again as the latest, like {@link #republish}, but keeps its original time. The state
-     * may lag behind the volume, and must not seem newer than that of another store.
-     */
-    public CatalogState republishWithItsTime(CatalogState state) throws IOException {
-        return states.republish(state, state.unixSeconds());
+    public CatalogState republish(CatalogState state, HistoryId history, long seq, long unixSeconds)
+            throws IOException {
+        return states.publish(history, state, states.segments(state), seq, unixSeconds);
     }
 
     /**
@@ -216,8 +229,8 @@ public final class Catalog {
      *
      * @param base the state that the changes apply to; null if they describe the whole volume
      */
-    public CatalogUpdate update(@Nullable CatalogState base) {
-        return new CatalogUpdate(this, base);
+    public CatalogUpdate update(HistoryId history, @Nullable CatalogState base) {
+        return new CatalogUpdate(this, history, base);
     }
 
     /** Writes records as a segment. Returns null if there are none. */
@@ -227,11 +240,12 @@ public final class Catalog {
     }
 
     /** Publishes a new state that consists of a base state and the segments with the changes since. */
-    CatalogState publish(@Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
+    CatalogState publish(
+            HistoryId history, @Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
             throws IOException {
         List<Segment> all = new ArrayList<>(newestFirst);
         all.addAll(base == null ? List.of() : states.segments(base));
-        return states.publish(base, all, seq, unixSeconds);
+        return states.publish(history, base, all, seq, unixSeconds);
     }
 
     /**
@@ -245,8 +259,22 @@ public final class Catalog {
         return merged == null ? state : merger.replace(state, merged);
     }
 
-    public ExpectedStates expected() {
-        return new ExpectedStates(storage);
+    /** Returns the numbers of the states that this copy should have, and lacks. Agents and prune may run meanwhile. */
+    public SortedMap<HistoryId, BitSet> missing() throws IOException {
+        ExpectedStates expected = new ExpectedStates().add(storage);
+        Map<HistoryId, Integer> reached = expected.reached();
+        List<CatalogState> listed = states.listAll();
+        return expected.add(storage).missing(reached, listed);
+    }
+
+    /** Reads which segments some states have, several at once. */
+    public OrderedRequests<CatalogState, List<Segment>> segments(List<CatalogState> some) {
+        return new OrderedRequests<>(storage.requestLink(), some, states::segments);
+    }
+
+    /** Returns the segments that a state which is still being read has written so far. */
+    public List<Segment> unfinishedSegments() throws IOException {
+        return FirstState.segments(storage);
     }
 
     CatalogMerger merger() {
@@ -288,24 +316,6 @@ public final class Catalog {
     }
 
     /**
-     * Returns a pruner, which removes old states and the segments that only they need.
-     *
-     * @param nowSeconds the current Unix time
-     * @param dryRun if true, the pruner only reports what it would remove
-     */
-    public CatalogPruner pruner(long nowSeconds, boolean dryRun) {
-        return pruner(nowSeconds, dryRun, (_, _) -> true);
-    }
-
-    /**
-     * Returns a pruner like {@link #pruner(long, boolean)}, which is told whether a file has a copy of exactly its
-     * contents.
-     */
-    public CatalogPruner pruner(long nowSeconds, boolean dryRun, BiPredicate<Long, CatalogInode> archived) {
-        return new CatalogPruner(storage, segments, states, nowSeconds, dryRun, archived);
-    }
-
-    /**
      * Reads all states and segments, and verifies their checksums.
      *
      * @param problems receives a message for each damaged state or segment
@@ -318,91 +328,7 @@ public final class Catalog {
     /** Verifies some states like {@link #verify(Consumer)}. */
     public List<CatalogState> verify(List<CatalogState> some, Consumer<String> problems)
             throws FsException, IOException {
-        return verify(some, problems, _ -> {});
-    }
-
-    /** Verifies some states, and reports how many of them it has read. */
-    public List<CatalogState> verify(List<CatalogState> some, Consumer<String> problems, IntConsumer progress)
-            throws FsException, IOException {
-        return new CatalogCheck(this, segments, states).failing(some, _ -> true, problems, progress);
-    }
-
-    /**
-     * Verifies all states like {@link #verify(Consumer)}, but leaves out those that are only cold, unreadable for now,
-     * or of a later format.
-     */
-    public List<CatalogState> destroyed(Consumer<String> problems) throws FsException, IOException {
-        return new CatalogCheck(this, segments, states)
-                .failing(
-                        states.listAll(),
-                        why -> why instanceof DamagedObjectException && !(why instanceof LaterFormatException),
-                        problems,
-                        _ -> {});
-    }
-
-    /** Receives inodes, each with a state that contains the inode in that form. */
-    @FunctionalInterface
-    public interface StateInodeVisitor {
-        void inode(CatalogState state, long ino, CatalogInode inode) throws FsException, IOException;
-    }
-
-    /**
-     * Visits each inode that any state keeps, in each form that it has had, with the latest state that has that form.
-     * Some are visited more than once. States that are damaged, or are pruned meanwhile, are skipped.
-     *
-     * @return a sentence for each reason why inodes may have been left out: states are damaged or missing
-     */
-    public List<String> forEachInode(StateInodeVisitor visitor) throws FsException, IOException {
-        CatalogState[] reading = new CatalogState[1];
-        InodeVisitor ofState = (ino, inode) -> visitor.inode(reading[0], ino, inode);
-        SegmentReaders readers = readers();
-        StateInodes inodes = new StateInodes(segments, readers, ofState);
-        CatalogCheck check = new CatalogCheck(this, segments, states);
-        List<String> gaps = new ArrayList<>();
-        boolean failed = false;
-        List<CatalogState> whole = states.list().reversed();
-        try (OrderedRequests<CatalogState, List<Segment>> read = states.segmentsAhead(whole, readers)) {
-            for (int i = 0; i < whole.size(); i++) {
-                CatalogState state = whole.get(i);
-                reading[0] = state;
-                try {
-                    List<Segment> own = read.get(i);
-                    // After a failure, verify the segments first: many states may share a damaged one, and each would
-                    // be read from its beginning.
-                    if (!failed || check.failures(state).isEmpty()) {
-                        inodes.readEarlier(state, own);
-                        continue;
-                    }
-                } catch (ObjectException | CorruptionException e) {
-                    failed = true;
-                    inodes = new StateInodes(segments, readers, ofState);
-                }
-                addGap(state, gaps);
-            }
-        }
-        // These are listed last, because a prune may have thinned some of the states above meanwhile.
-        EndedNames ended = new EndedNames(segments, states);
-        List<CatalogState> thinned = states.listThinned();
-        try (OrderedRequests<CatalogState, List<Segment>> read = ended.ahead(thinned)) {
-            for (int i = 0; i < thinned.size(); i++) {
-                try {
-                    ended.forEachInode(thinned.get(i), read.get(i), visitor);
-                } catch (ObjectException | CorruptionException e) {
-                    addGap(thinned.get(i), gaps);
-                }
-            }
-        }
-        BitSet missing = expected().missing();
-        if (!missing.isEmpty()) {
-            gaps.add(expected().describe(missing));
-        }
-        return gaps;
-    }
-
-    private void addGap(CatalogState unread, List<String> gaps) throws IOException {
-        if (gaps.isEmpty() && has(unread)) {
-            gaps.add(unread.name() + " in " + storage.location() + " cannot be read");
-        }
+        return new CatalogCheck(this).failing(some, problems);
     }
 
     /**
@@ -410,12 +336,6 @@ public final class Catalog {
      */
     public boolean has(CatalogState state) throws IOException {
         return storage.info(state.name()) != null;
-    }
-
-    /** Returns when a state was written, by the clock of the store; the far future if it is gone. */
-    public long storedSeconds(CatalogState state) throws IOException {
-        ObjectStorage.Info object = storage.info(state.name());
-        return object == null ? Long.MAX_VALUE : object.modifiedSeconds();
     }
 
     /** Returns the total size of the segments that this instance has written, including those of merges. */

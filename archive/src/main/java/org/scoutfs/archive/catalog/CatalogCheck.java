@@ -6,71 +6,75 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.error.FsException;
 
 /** Reads states completely to find out whether they are sound. It reads each segment once. Not thread-safe. */
 final class CatalogCheck {
     private final Catalog catalog;
-    private final StoredSegments segments;
-    private final StoredStates states;
-    private final Map<Segment, List<ObjectException>> known = new HashMap<>();
+    private final Map<Segment, Optional<ObjectException>> known = new HashMap<>();
 
-    CatalogCheck(Catalog catalog, StoredSegments segments, StoredStates states) {
+    CatalogCheck(Catalog catalog) {
         this.catalog = catalog;
-        this.segments = segments;
-        this.states = states;
     }
 
-    /**
-     * Returns the states that have a failure which counts, and reports each such failure once.
-     *
-     * @param progress receives the number of states that were read
-     */
-    List<CatalogState> failing(
-            List<CatalogState> some, Predicate<ObjectException> counts, Consumer<String> problems, IntConsumer progress)
-            throws FsException, IOException {
+    /** Returns the states that cannot be read, and reports each failure once. */
+    List<CatalogState> failing(List<CatalogState> some, Consumer<String> problems) throws IOException {
         List<CatalogState> failing = new ArrayList<>();
         Set<ObjectException> reported = new HashSet<>();
-        int done = 0;
         for (CatalogState state : some) {
-            progress.accept(done++);
-            List<ObjectException> found =
-                    failures(state).stream().filter(counts).toList();
+            ObjectException why = failure(state);
             // A state that is gone was pruned meanwhile, and is not damaged.
-            if (!found.isEmpty() && catalog.has(state)) {
-                found.stream().filter(reported::add).forEach(why -> problems.accept(String.valueOf(why.getMessage())));
+            if (why != null && catalog.has(state)) {
                 failing.add(state);
+                if (reported.add(why)) {
+                    problems.accept(String.valueOf(why.getMessage()));
+                }
             }
         }
         return failing;
     }
 
-    List<ObjectException> failures(CatalogState state) throws FsException, IOException {
-        List<ObjectException> found = new ArrayList<>();
+    /** Returns why a state cannot be read; null if it is sound. */
+    @Nullable
+    ObjectException failure(CatalogState state) throws IOException {
         try {
-            for (Segment segment : states.segments(state)) {
-                if (!known.containsKey(segment)) {
-                    known.put(segment, failures(segment));
+            for (Segment segment : catalog.storedStates().segments(state)) {
+                ObjectException why = failure(segment);
+                if (why != null) {
+                    return why;
                 }
-                found.addAll(known.get(segment));
             }
+            return null;
         } catch (ObjectException e) {
-            found.add(e);
+            return e;
         }
-        return found;
     }
 
-    private List<ObjectException> failures(Segment segment) throws FsException, IOException {
-        try {
-            segments.all(List.of(segment)).forEach(_ -> {});
-            return List.of();
-        } catch (ObjectException e) {
-            return List.of(e);
+    @Nullable
+    ObjectException failure(Segment segment) throws IOException {
+        if (!known.containsKey(segment)) {
+            try {
+                RecordCursor records = catalog.readers().merged(List.of(segment), 0);
+                while (records.get() != null) {
+                    records.next();
+                }
+                known.put(segment, Optional.empty());
+            } catch (ObjectException e) {
+                known.put(segment, Optional.of(e));
+            }
         }
+        return Objects.requireNonNull(known.get(segment)).orElse(null);
+    }
+
+    /** Forgets the result for a segment, which was written again. */
+    void forget(Segment segment) {
+        known.remove(segment);
     }
 }

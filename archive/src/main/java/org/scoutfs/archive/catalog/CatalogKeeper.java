@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
@@ -60,7 +62,17 @@ public final class CatalogKeeper implements AutoCloseable {
      */
     private byte[] rootEssence = new byte[0];
 
-    private int firstState;
+    private HistoryId history = new HistoryId(0, 0);
+
+    /** The state to build on until this keeper has published one. */
+    private volatile @Nullable CatalogState start;
+
+    private @Nullable Earlier earlier;
+    private boolean skipsStates;
+
+    /** What was read up to one moment. */
+    private record Earlier(CatalogUpdate update, @Nullable CatalogRecord superBlock, long seq, long unixSeconds) {}
+
     private long readSeconds;
     private boolean changed;
     private long seq;
@@ -109,12 +121,46 @@ public final class CatalogKeeper implements AutoCloseable {
     }
 
     /**
-     * Sets the lowest number of a state that the next state may build on. If there is no such state, the next one is
-     * written in full.
+     * Says to which history the next state belongs, and on which state it builds.
+     *
+     * @param base null if the state has to be written in full
      */
-    public void startAt(int number) throws IOException {
+    public void startIn(HistoryId next, @Nullable CatalogState base) throws IOException {
         close();
-        firstState = number;
+        history = next;
+        start = base;
+    }
+
+    /** Says that another store has states after the {@link #latest} one, whose removed names are not known here. */
+    public void skipStates() {
+        skipsStates = true;
+    }
+
+    /**
+     * Keeps what {@link #read} has found apart from what it finds next, until {@link #publishEarlier} or
+     * {@link #joinEarlier}.
+     */
+    public void setAside() {
+        earlier = new Earlier(Objects.requireNonNull(open), superBlock, seq, readSeconds);
+        open = catalog.update(history, latest);
+    }
+
+    /** Publishes what was {@linkplain #setAside set aside} as a state of its own. */
+    public CatalogState publishEarlier() throws FsException, IOException {
+        Earlier read = Objects.requireNonNull(earlier);
+        CatalogState published = publish(read);
+        earlier = null;
+        return published;
+    }
+
+    /** Makes what was {@linkplain #setAside set aside} part of the next state. */
+    public void joinEarlier() throws FsException, IOException {
+        CatalogUpdate joined = Objects.requireNonNull(earlier).update;
+        try (CatalogUpdate later = Objects.requireNonNull(open)) {
+            RecordCursor.forEach(later.sorted(), joined::add);
+        }
+        open = joined;
+        earlier = null;
     }
 
     /**
@@ -155,8 +201,7 @@ public final class CatalogKeeper implements AutoCloseable {
                     progress = changes.read(seq, visitor);
                 }
                 if (Long.compareUnsigned(progress.seq(), seq) < 0) {
-                    update = beginWithoutBase();
-                    continue;
+                    throw new IOException("the volume has gone back behind the latest state");
                 }
                 seq = progress.seq();
                 if (progress.complete()) {
@@ -178,7 +223,10 @@ public final class CatalogKeeper implements AutoCloseable {
     public CatalogState publish() throws FsException, IOException {
         long start = clock.nanoTime();
         try {
-            return publish(Objects.requireNonNull(open), readSeconds);
+            CatalogState published = publish(new Earlier(Objects.requireNonNull(open), superBlock, seq, readSeconds));
+            open = null;
+            changed = false;
+            return published;
         } finally {
             updateCosts(start);
         }
@@ -195,7 +243,7 @@ public final class CatalogKeeper implements AutoCloseable {
             digests.clear();
 
             base = soundBase();
-            changed = base == null;
+            changed = base == null || !base.history().equals(history);
             seq = base == null ? 0 : base.seq();
             publishing.lock();
             try {
@@ -204,14 +252,14 @@ public final class CatalogKeeper implements AutoCloseable {
                 publishing.unlock();
             }
         }
-        open = catalog.update(base);
+        open = catalog.update(history, base);
         return open;
     }
 
-    /** Returns the latest state, or null if there is none, it belongs to an earlier history, or it cannot be read. */
+    /** Returns the state to build on, or null if there is none or it cannot be read. */
     private @Nullable CatalogState soundBase() throws FsException, IOException {
-        CatalogState base = catalog.latest();
-        if (base == null || base.number() < firstState) {
+        CatalogState base = start;
+        if (base == null) {
             return null;
         }
         try {
@@ -246,19 +294,6 @@ public final class CatalogKeeper implements AutoCloseable {
         return inode.withItem(item).encode();
     }
 
-    /**
-     * Starts an update without a base, because the volume was set back. Inode numbers that were assigned since then
-     * mean other files now, so the earlier states cannot be used.
-     */
-    private CatalogUpdate beginWithoutBase() throws IOException {
-        close();
-        digests.clear();
-        changed = true;
-        seq = 0;
-        open = catalog.update(null);
-        return open;
-    }
-
     private void addRecord(CatalogUpdate update, CatalogRecord record) throws FsException, IOException {
         if (record.kind() == Kind.VOLUME && record.part() == 0) {
             // Each commit changes the super block, so that alone is no reason for a new state.
@@ -282,18 +317,19 @@ public final class CatalogKeeper implements AutoCloseable {
         }
     }
 
-    private CatalogState publish(CatalogUpdate update, long now) throws FsException, IOException {
-        if (superBlock != null) {
-            update.add(superBlock);
+    private CatalogState publish(Earlier read) throws FsException, IOException {
+        CatalogUpdate update = read.update;
+        if (read.superBlock != null) {
+            update.add(read.superBlock);
             if (removals != null) {
-                removals.addTo(update, latest, seq, superBlock);
+                removals.addTo(update, skipsStates ? null : latest, read.seq, read.superBlock);
             }
         }
         CatalogState published;
         try {
             publishing.lock();
             try {
-                published = update.publish(latest, seq, now);
+                published = update.publish(latest, read.seq, read.unixSeconds);
                 latest = published;
             } finally {
                 publishing.unlock();
@@ -304,8 +340,7 @@ public final class CatalogKeeper implements AutoCloseable {
             throw e;
         }
         update.close();
-        open = null;
-        changed = false;
+        skipsStates = false;
         states++;
         if (first != null) {
             first.finish();
@@ -344,18 +379,20 @@ public final class CatalogKeeper implements AutoCloseable {
         }
     }
 
-    /** Discards the changes that were not published. The next update starts from the latest state in the store. */
+    /** Discards the changes that were not published. */
     @Override
     public void close() throws IOException {
         publishing.lock();
         try {
+            start = latest == null ? start : latest;
             latest = null;
         } finally {
             publishing.unlock();
         }
-        if (open != null) {
-            open.close();
+        try (CatalogUpdate _ = open;
+                CatalogUpdate _ = earlier == null ? null : earlier.update) {
             open = null;
+            earlier = null;
         }
     }
 }

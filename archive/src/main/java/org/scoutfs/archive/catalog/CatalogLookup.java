@@ -8,11 +8,15 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.RecordKeys;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
+import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.CorruptionException;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
@@ -52,8 +56,24 @@ public final class CatalogLookup {
         return readers;
     }
 
-    @Nullable
-    CatalogRecord record(long ino, Kind kind, long part) throws IOException {
+    /** Returns the segments of the state, newest first. */
+    public List<Segment> segments() {
+        return newestFirst;
+    }
+
+    /** Visits the records that may differ from those of another state, by their keys. */
+    public void forEachNotIn(CatalogLookup other, CatalogSource.Visitor visitor) throws FsException, IOException {
+        RecordCursor.forEach(
+                readers.merged(
+                        newestFirst.stream()
+                                .filter(own -> !other.newestFirst.contains(own))
+                                .toList(),
+                        0),
+                visitor);
+    }
+
+    /** Returns the record with a key, or null if the state has none. */
+    public @Nullable CatalogRecord record(long ino, Kind kind, long part) throws IOException {
         CatalogRecord key = RecordKeys.of(ino, kind, part);
         for (Segment segment : newestFirst) {
             CatalogRecord record = readers.open(segment).get(key);

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.MergeRule;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 
@@ -53,6 +55,7 @@ final class CatalogMerger {
         CatalogSource records = due == all.size() ? segments.existing(some) : segments.all(some);
         long oldestSeq = due == all.size()
                 ? states.listAll().stream()
+                        .filter(other -> other.history().equals(state.history()))
                         .mapToLong(CatalogState::seq)
                         .filter(seq -> seq != 0)
                         .min()
@@ -89,6 +92,6 @@ final class CatalogMerger {
         if (merged.one != null) {
             replaced.add(merged.one);
         }
-        return states.publish(state, all, state.seq(), state.unixSeconds());
+        return states.publish(state.history(), state, all, state.seq(), state.unixSeconds());
     }
 }

@@ -12,59 +12,64 @@ import org.jspecify.annotations.Nullable;
  * listing the objects lists the states.
  *
  * @param unixSeconds the time of the moment, by a clock that may have been wrong
- * @param number one more than that of the previous state; it defines the order of states
+ * @param number one more than that of the previous state of its history
  * @param seq the last of the volume's changes that the state includes; unsigned
  * @param id distinguishes states that two agents published at the same time
- * @param thinned whether prune keeps only the files whose names have {@linkplain EndedNames ended} with this state
+ * @param thinned whether only the inodes in its first segment have their contents. Only a migration adds such states
+ * @param storedSeconds when a migrated state was first written, by the clock of its store; else 0
  */
-public record CatalogState(long unixSeconds, int number, long seq, long id, boolean thinned)
+public record CatalogState(
+        HistoryId history, long unixSeconds, int number, long seq, long id, boolean thinned, long storedSeconds)
         implements Comparable<CatalogState> {
-    /** Orders states by time, newest first. It is for states of different stores, whose numbers cannot be compared. */
+    /** Orders states by the moment that they describe, newest first. */
     public static final Comparator<CatalogState> NEWEST_FIRST = Comparator.comparingLong(CatalogState::unixSeconds)
             .thenComparingLong(CatalogState::seq)
             .reversed();
 
-    static final String FOLDER = Catalog.FOLDER + "states/";
-    static final String ENDED_FOLDER = Catalog.FOLDER + "ended/";
+    public static final String FOLDER = Catalog.FOLDER + "histories/";
 
-    private static final Pattern NAME =
-            Pattern.compile(Catalog.FOLDER + "(?:states|ended)/(\\d{12})-([0-9a-f]{8})-([0-9a-f]{16})-([0-9a-f]{16})");
+    private static final String THINNED = ".thinned";
+    private static final Pattern NAME = Pattern.compile(
+            FOLDER
+                    + "([0-9a-f]{16}-[0-9a-f]{16})/(\\d{12})-([0-9a-f]{8})-([0-9a-f]{16})-([0-9a-f]{16})(?:-(\\d{1,12}))?(\\.thinned)?");
 
-    /** Creates a state that can be restored as a whole. */
-    public CatalogState(long unixSeconds, int number, long seq, long id) {
-        this(unixSeconds, number, seq, id, false);
-    }
-
-    CatalogState asThinned() {
-        return new CatalogState(unixSeconds, number, seq, id, true);
+    /** Creates a state as an agent writes it. */
+    public CatalogState(HistoryId history, long unixSeconds, int number, long seq, long id) {
+        this(history, unixSeconds, number, seq, id, false, 0);
     }
 
     /** Parses the name of a state's object. Returns null if it is not such a name. */
-    static @Nullable CatalogState parse(String name) {
+    public static @Nullable CatalogState parse(String name) {
         Matcher m = NAME.matcher(name);
         return m.matches()
                 ? new CatalogState(
-                        Long.parseLong(m.group(1)),
-                        HexFormat.fromHexDigits(m.group(2)),
-                        HexFormat.fromHexDigitsToLong(m.group(3)),
+                        HistoryId.parse(m.group(1)),
+                        Long.parseLong(m.group(2)),
+                        HexFormat.fromHexDigits(m.group(3)),
                         HexFormat.fromHexDigitsToLong(m.group(4)),
-                        name.startsWith(ENDED_FOLDER))
+                        HexFormat.fromHexDigitsToLong(m.group(5)),
+                        m.group(7) != null,
+                        m.group(6) == null ? 0 : Long.parseLong(m.group(6)))
                 : null;
     }
 
-    String name() {
+    public String name() {
         HexFormat hex = HexFormat.of();
-        return (thinned ? ENDED_FOLDER : FOLDER)
-                + String.format(Locale.ROOT, "%012d-", unixSeconds)
-                + hex.toHexDigits(number)
-                + "-"
-                + hex.toHexDigits(seq)
-                + "-"
-                + hex.toHexDigits(id);
+        return FOLDER + history + String.format(Locale.ROOT, "/%012d-", unixSeconds) + hex.toHexDigits(number) + "-"
+                + hex.toHexDigits(seq) + "-" + hex.toHexDigits(id) + (storedSeconds == 0 ? "" : "-" + storedSeconds)
+                + (thinned ? THINNED : "");
+    }
+
+    /** Returns whether this state was written after another one, by their numbers. */
+    public boolean follows(CatalogState other) {
+        return history.equals(other.history) ? number > other.number : history.follows(other.history);
     }
 
     @Override
     public int compareTo(CatalogState other) {
+        if (!history.equals(other.history)) {
+            return history.compareTo(other.history);
+        }
         return number != other.number ? Integer.compare(number, other.number) : name().compareTo(other.name());
     }
 }

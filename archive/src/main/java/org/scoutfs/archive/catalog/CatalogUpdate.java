@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.RecordSorter;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.FsException;
 
@@ -12,6 +15,7 @@ public final class CatalogUpdate implements AutoCloseable {
     private static final long MEMORY_BYTES = 32 << 20;
 
     private final Catalog catalog;
+    private final HistoryId history;
     private final @Nullable CatalogState base;
     private final long memoryBytes;
     private RecordSorter records;
@@ -19,11 +23,12 @@ public final class CatalogUpdate implements AutoCloseable {
     /** The segments that have the records which were added before those in memory, newest first. */
     private final List<Segment> written = new ArrayList<>();
 
-    CatalogUpdate(Catalog catalog, @Nullable CatalogState base) {
-        this(catalog, base, MEMORY_BYTES);
+    CatalogUpdate(Catalog catalog, HistoryId history, @Nullable CatalogState base) {
+        this(catalog, history, base, MEMORY_BYTES);
     }
 
-    CatalogUpdate(Catalog catalog, @Nullable CatalogState base, long memoryBytes) {
+    CatalogUpdate(Catalog catalog, HistoryId history, @Nullable CatalogState base, long memoryBytes) {
+        this.history = history;
         this.catalog = catalog;
         this.base = base;
         this.memoryBytes = memoryBytes;
@@ -76,7 +81,7 @@ public final class CatalogUpdate implements AutoCloseable {
      * same records.
      */
     CatalogState publish(@Nullable CatalogState on, long seq, long unixSeconds) throws FsException, IOException {
-        return catalog.publish(on, writeSegment(), seq, unixSeconds);
+        return catalog.publish(history, on, writeSegment(), seq, unixSeconds);
     }
 
     /** Frees the added records. Those that were not published are lost. */

@@ -6,11 +6,11 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.format.DirentType;
 
 /** Says which records of entries belong to a directory. A state may have others, which are left from before. */
-final class EntryParts {
+public final class EntryParts {
     private EntryParts() {}
 
     /** Returns the part numbers of these records, as ranges; none if the inode is not a directory. */
-    static List<CatalogInode.Run> of(@Nullable CatalogInode inode) {
+    public static List<CatalogInode.Run> of(@Nullable CatalogInode inode) {
         return inode == null
                         || inode.runs() == null
                         || !DirentType.DIRECTORY.isOf(inode.item().mode())
@@ -18,7 +18,7 @@ final class EntryParts {
                 : inode.runs();
     }
 
-    static boolean contains(List<CatalogInode.Run> parts, long part) {
+    public static boolean contains(List<CatalogInode.Run> parts, long part) {
         return parts.stream().anyMatch(run -> Long.compareUnsigned(part - run.first(), run.count()) < 0);
     }
 }

@@ -1,189 +1,205 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.error.Counted;
 
 /**
- * Knows which states a catalog should have, so that a lost state is not taken for a pruned one. Thread-safe.
+ * Knows which states the catalog should have, so that a lost state is not taken for a pruned one. Not thread-safe.
  *
- * <p>States have consecutive numbers. The process that publishes a state notes its number afterwards, and prune notes
- * the numbers that stay before it removes any. Both notes are outside of the catalog's folder, so that they outlast its
- * loss. A note that is lost or damaged expects nothing until it is written again.
+ * <p>The states of a history have consecutive numbers. One note has the number of the state that the store got last.
+ * The other has for each history a number that it has reached, and the numbers that prune has dropped. Both only grow,
+ * so the notes of several stores are combined by {@link #add}. They are outside of the catalog's folder, so that they
+ * outlast its loss. Of a history that the second note lacks, only the last state is expected.
  */
 public final class ExpectedStates {
-    public static final String FOLDER = "expected/";
+    public static final String STATES = "expected/states";
+    private static final String LAST = "expected/last";
+    public static final List<String> NOTES = List.of(STATES, LAST);
 
-    private static final String LATEST = FOLDER + "latest";
-    private static final String KEPT = FOLDER + "kept";
+    /** The highest number that is known of each history. */
+    private final SortedMap<HistoryId, Integer> reached = new TreeMap<>();
 
-    private final ObjectStorage storage;
+    private final SortedMap<HistoryId, BitSet> dropped = new TreeMap<>();
 
-    /** What {@link #keepOnly} has last written. */
-    private volatile @Nullable Kept written;
-
-    /** The states that stay, among those with numbers up to {@code through}. */
-    private record Kept(int through, BitSet numbers) {}
-
-    public ExpectedStates(ObjectStorage storage) {
-        this.storage = storage;
-    }
-
-    /** Returns the numbers of the states that should be there, and are not. Agents and prune may run meanwhile. */
-    public BitSet missing() throws IOException {
-        // The end is read before the listing, because agents add states. The kept ones are read after it, because prune
-        // removes states.
-        Kept before = kept();
-        int last = Math.max(latest(), before == null ? -1 : before.through);
-        BitSet present = present();
-        Kept kept = kept();
-        BitSet expected = new BitSet();
-        if (kept != null) {
-            expected.or(kept.numbers);
-            expected.set(Math.min(kept.through, last) + 1, last + 1);
-        } else if (last >= present.length()) {
-            expected.set(last);
+    /** Adds what the notes of a store say. A note that is lost or damaged says nothing. */
+    public ExpectedStates add(ObjectStorage storage) throws IOException {
+        Fields last = Fields.read(storage, LAST);
+        if (last != null) {
+            expect(HistoryId.parse(last.text("history")), (int) last.number("number"));
         }
-        expected.andNot(present);
-        return expected.get(0, last + 1);
+        Fields note = Fields.read(storage, STATES);
+        for (String line : note == null ? List.<String>of() : note.list("history")) {
+            String[] words = line.split(" ", -1);
+            BitSet numbers = new BitSet();
+            for (int i = 2; i + 1 < words.length; i += 2) {
+                numbers.set(Integer.parseInt(words[i]), Integer.parseInt(words[i + 1]) + 1);
+            }
+            expect(HistoryId.parse(words[0]), Integer.parseInt(words[1]));
+            drop(HistoryId.parse(words[0]), numbers);
+        }
+        return this;
     }
 
-    /** Returns whether the latest state is among the {@linkplain #missing missing} ones. */
-    public boolean lacksLatest() throws IOException {
-        BitSet missing = missing();
-        return !missing.isEmpty() && missing.length() > present().length();
+    /** Says that a history has had a state with this number. */
+    public void expect(HistoryId history, int number) {
+        reached.merge(history, number, Math::max);
     }
 
-    /** Returns whether there is neither a state nor a note. */
-    public boolean isBlank() throws IOException {
-        return latest() < 0 && kept() == null && present().isEmpty();
+    /** Expects all states of a history from now on, except those with these numbers. */
+    public void drop(HistoryId history, BitSet numbers) {
+        expect(history, numbers.length() - 1);
+        dropped.computeIfAbsent(history, _ -> new BitSet()).or(numbers);
     }
 
-    private BitSet present() throws IOException {
-        return numbers(new StoredStates(storage).listAll());
+    /** Stops expecting a state. */
+    public void drop(CatalogState state) {
+        BitSet number = new BitSet();
+        number.set(state.number());
+        drop(state.history(), number);
     }
 
-    static BitSet numbers(Collection<CatalogState> states) {
-        BitSet numbers = new BitSet();
-        states.forEach(state -> numbers.set(state.number()));
+    /** Stops expecting the states that are neither listed nor among some missing ones. */
+    public void dropOthers(Collection<CatalogState> listed, Map<HistoryId, BitSet> missing) {
+        numbers(listed).forEach((history, present) -> {
+            BitSet others = new BitSet();
+            others.set(0, present.length());
+            others.andNot(present);
+            others.andNot(missing.getOrDefault(history, new BitSet()));
+            drop(history, others);
+            expect(history, present.length() - 1);
+        });
+        missing(reached(), listed).forEach((history, numbers) -> {
+            if (!missing.containsKey(history) && !history.equals(reached.lastKey())) {
+                drop(history, numbers);
+            }
+        });
+    }
+
+    public boolean isDropped(CatalogState state) {
+        return dropped(state.history()).get(state.number());
+    }
+
+    /** Returns the numbers that are dropped from a history. The caller must not change them. */
+    public BitSet dropped(HistoryId history) {
+        return dropped.getOrDefault(history, new BitSet());
+    }
+
+    /** Returns the highest number that is known of each history. */
+    public SortedMap<HistoryId, Integer> reached() {
+        return new TreeMap<>(reached);
+    }
+
+    /**
+     * Returns the numbers of the expected states that a listing lacks, for each history that has any. While agents and
+     * prune run, the listing must be newer than {@link #reached}, and older than the numbers that were dropped.
+     */
+    public SortedMap<HistoryId, BitSet> missing(Map<HistoryId, Integer> through, Collection<CatalogState> listed) {
+        Map<HistoryId, BitSet> present = numbers(listed);
+        SortedMap<HistoryId, BitSet> missing = new TreeMap<>();
+        through.forEach((history, last) -> {
+            BitSet there = present.getOrDefault(history, new BitSet());
+            BitSet lacking = new BitSet();
+            if (dropped.containsKey(history)) {
+                lacking.set(0, last + 1);
+                lacking.andNot(dropped.get(history));
+            } else if (last >= there.length()) {
+                lacking.set(last);
+            }
+            lacking.andNot(there);
+            if (!lacking.isEmpty()) {
+                missing.put(history, lacking);
+            }
+        });
+        return missing;
+    }
+
+    private static Map<HistoryId, BitSet> numbers(Collection<CatalogState> states) {
+        Map<HistoryId, BitSet> numbers = new HashMap<>();
+        states.forEach(state ->
+                numbers.computeIfAbsent(state.history(), _ -> new BitSet()).set(state.number()));
         return numbers;
     }
 
-    /** Expects the states that are there now, if the catalog has no note of them. */
-    public void begin() throws IOException {
-        if (kept() != null) {
-            return;
-        }
-        // A prune that runs now may remove listed states, so the listing is repeated until it has not changed.
-        BitSet noted = null;
-        for (BitSet present = present(); !present.equals(noted); present = present()) {
-            write(present.length() - 1, present);
-            noted = present;
-        }
-    }
-
-    /**
-     * Returns the number for a new state, at least {@code wanted}. It is never that of a lost latest state, which would
-     * hide the loss.
-     */
-    int nextNumber(int wanted) throws IOException {
-        int latest = latest();
-        return latest >= wanted && present().length() <= latest ? latest + 1 : wanted;
-    }
-
-    /** Expects a state and all that were published since the last prune. */
-    public void published(int number) throws IOException {
-        storage.put(LATEST, new Fields().with("number", number).encode());
-    }
-
-    /**
-     * Expects only these among the states with numbers up to {@code through}. Call it before the others are removed.
-     */
-    void keepOnly(int through, BitSet numbers) throws IOException {
-        Kept before = kept();
-        Kept next = new Kept(Math.max(through, before == null ? -1 : before.through), numbers);
-        try {
-            if (!next.equals(before)) {
-                written = next;
-                write(next.through, numbers);
+    /** Returns the text of the note {@link #STATES}. */
+    public byte[] encode() {
+        List<String> lines = new ArrayList<>();
+        dropped.forEach((history, numbers) -> {
+            StringBuilder line = new StringBuilder(history + " " + reached.get(history));
+            for (int first = numbers.nextSetBit(0);
+                    first >= 0;
+                    first = numbers.nextSetBit(numbers.nextClearBit(first))) {
+                line.append(' ').append(first).append(' ').append(numbers.nextClearBit(first) - 1);
             }
-        } catch (IOException e) {
-            // A full store takes no note, and needs prune most. The old note would report the pruned states as lost.
-            storage.delete(List.of(KEPT));
+            lines.add(line.toString());
+        });
+        return new Fields().withList("history", lines).encode();
+    }
+
+    /** Adds what is known here to the note of a store, unless that has it all. */
+    public void save(ObjectStorage storage) throws IOException {
+        ExpectedStates stored = new ExpectedStates().add(storage);
+        Map<HistoryId, BitSet> before = new TreeMap<>();
+        stored.dropped.forEach((history, numbers) -> before.put(history, (BitSet) numbers.clone()));
+        dropped.forEach(stored::drop);
+        reached.forEach(stored::expect);
+        if (!stored.dropped.equals(before)) {
+            storage.put(STATES, stored.encode());
+        }
+    }
+
+    /** Notes in a store that it should have all states of a history up to one. Its next state gets a higher number. */
+    public static void expectThrough(ObjectStorage storage, CatalogState state) throws IOException {
+        ExpectedStates all = new ExpectedStates();
+        all.drop(state.history(), new BitSet());
+        all.expect(state.history(), state.number());
+        all.save(storage);
+        if (state.number() == 0 || last(storage, state.history()) < state.number()) {
+            saveLast(storage, state);
         }
     }
 
     /**
-     * Removes the note of a prune that has lost its lock, if that names states which are gone. Its write may have hung,
-     * and then replaced the note of a later prune.
+     * Notes in a store that it has got a state. With the first state of a history, all its further ones are expected.
      */
-    void withdrawLateNote() throws IOException {
-        if (written != null && written.equals(kept()) && !missing().isEmpty()) {
-            storage.withdraw(KEPT);
+    public static void published(ObjectStorage storage, CatalogState state) throws IOException {
+        if (state.number() == 0) {
+            expectThrough(storage, state);
+        } else {
+            saveLast(storage, state);
         }
     }
 
-    /** Expects nothing, for a caller that replaces or removes the whole catalog. */
-    public void clear() throws IOException {
-        storage.delete(List.of(LATEST, KEPT));
-    }
-
-    private void write(int through, BitSet numbers) throws IOException {
-        List<String> runs = new ArrayList<>();
-        for (int first = numbers.nextSetBit(0); first >= 0; first = numbers.nextSetBit(numbers.nextClearBit(first))) {
-            runs.add(first + " " + (numbers.nextClearBit(first) - 1));
-        }
+    private static void saveLast(ObjectStorage storage, CatalogState state) throws IOException {
         storage.put(
-                KEPT,
-                new Fields().with("through", through).withList("run", runs).encode());
+                LAST,
+                new Fields()
+                        .with("history", state.history())
+                        .with("number", state.number())
+                        .encode());
     }
 
-    /** Returns the number of the state that was published last; -1 if it is not known. */
-    int latest() throws IOException {
-        Fields note = read(LATEST);
-        return note == null ? -1 : (int) note.number("number");
-    }
-
-    private @Nullable Kept kept() throws IOException {
-        Fields note = read(KEPT);
-        if (note == null) {
-            return null;
-        }
-        BitSet numbers = new BitSet();
-        for (String run : note.list("run")) {
-            String[] ends = run.split(" ", -1);
-            numbers.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]) + 1);
-        }
-        return new Kept((int) note.number("through"), numbers);
-    }
-
-    private @Nullable Fields read(String name) throws IOException {
-        try {
-            return Fields.decode(storage.get(name));
-        } catch (NoSuchFileException | IllegalArgumentException e) {
-            return null;
-        }
+    /** Returns the number of the state that a store got last, if it is of this history; else -1. */
+    static int last(ObjectStorage storage, HistoryId history) throws IOException {
+        Fields last = Fields.read(storage, LAST);
+        return last != null && last.text("history").equals(history.toString()) ? (int) last.number("number") : -1;
     }
 
     /** Returns a sentence that names missing states. */
-    public String describe(BitSet missing) throws IOException {
-        String after = new StoredStates(storage)
-                .list().reversed().stream()
-                        .filter(state -> state.number() < missing.nextSetBit(0))
-                        .map(state -> ", after that of " + Instant.ofEpochSecond(state.unixSeconds()))
-                        .findFirst()
-                        .orElse(", beginning with the oldest");
-        return Counted.of(missing.cardinality(), "state") + " of the catalog in " + storage.location()
-                + (missing.cardinality() == 1 ? " is" : " are") + " missing" + after
-                + " (the first has -%08x- in its name, in catalog/states or catalog/ended)"
-                        .formatted(missing.nextSetBit(0));
+    public static String describe(SortedMap<HistoryId, BitSet> missing, String where) {
+        int count = missing.values().stream().mapToInt(BitSet::cardinality).sum();
+        return Counted.of(count, "state") + " of the catalog in " + where + (count == 1 ? " is" : " are")
+                + " missing (the first has -%08x- in its name, in %s%s)"
+                        .formatted(
+                                missing.firstEntry().getValue().nextSetBit(0), CatalogState.FOLDER, missing.firstKey());
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.catalog.CatalogRecord;
@@ -134,9 +135,7 @@ public final class FirstState {
      */
     static List<Segment> segments(ObjectStorage storage) throws IOException {
         Note note = read(storage);
-        return note == null || new ExpectedStates(storage).latest() > Math.max(0, note.latest)
-                ? List.of()
-                : note.newestFirst;
+        return note == null ? List.of() : note.newestFirst;
     }
 
     private void write(Note note) throws IOException {

@@ -27,13 +27,7 @@ public final class InodeSet {
                 .checkedAdd((int) ino);
     }
 
-    InodeSet copy() {
-        InodeSet copy = new InodeSet();
-        groups.forEach((high, group) -> copy.groups.put(high, group.clone()));
-        return copy;
-    }
-
-    void remove(long ino) {
+    public void remove(long ino) {
         RoaringBitmap group = groups.get(ino >>> Integer.SIZE);
         if (group != null) {
             group.remove((int) ino);

@@ -206,17 +206,16 @@ public final class PathHistory {
      * Returns the next {@code count} changes of the path, as one page of {@link #moments}.
      *
      * @param history the states of one history
-     * @param after the number of the state in the last moment of the previous page; -1 for the first page
+     * @param after the seq of the state in the last moment of the previous page; -1 for the first page
      */
-    public List<Moment> page(List<CatalogState> history, int after, int count) throws FsException, IOException {
+    public List<Moment> page(List<CatalogState> history, long after, int count) throws FsException, IOException {
         List<CatalogState> states = keeping(history);
         if (states.isEmpty()) {
             return List.of();
         }
         moments.clear();
         limit = count;
-        int from =
-                (int) states.stream().filter(state -> state.number() <= after).count() - 1;
+        int from = (int) states.stream().filter(state -> state.seq() <= after).count() - 1;
         Resolved first = resolve(states.get(Math.max(0, from)));
         if (from < 0 && first.found) {
             addThere(first);
@@ -316,8 +315,9 @@ public final class PathHistory {
         return before.complete
                 ? before.isSameInode(after)
                 : before.hadNoNewName(after)
-                        || !new RemovalIndex(after.lookup)
-                                .mayHaveLost(before.ino(), view.name(before.entries.size()), before.state);
+                        || before.state.history().equals(after.state.history())
+                                && !new RemovalIndex(after.lookup)
+                                        .mayHaveLost(before.ino(), view.name(before.entries.size()), before.state);
     }
 
     private Resolved resolve(CatalogState state) throws FsException, IOException {

@@ -3,6 +3,8 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.RecordKeys;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -56,11 +58,6 @@ final class Reachable {
             }
             cursor.next();
         }
-    }
-
-    /** Returns the inodes that have a name. */
-    InodeSet inodes() {
-        return inodes;
     }
 
     Filter filter() {

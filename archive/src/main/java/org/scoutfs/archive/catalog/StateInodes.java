@@ -6,6 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.RecordKeys;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -19,13 +22,12 @@ import org.scoutfs.error.FsException;
  * <p>Two states differ only in the records of the segments above the oldest ones that they share. These are compared in
  * one pass, so a merge, which changes no record, costs no lookups. If an inode exists in a later state and has a record
  * in an earlier one, it exists there too, because a removed inode never comes back. Every other inode of the earlier
- * state is in or below an entry that differs. So the result is exact. If states of different histories were mistaken
- * for one history, extra inodes would be visited, but none missed. Not thread-safe.
+ * state is in or below an entry that differs. So the result is exact. Not thread-safe.
  */
 final class StateInodes {
     private final StoredSegments segments;
     private final SegmentReaders readers;
-    private final Catalog.InodeVisitor visitor;
+    private final Visitor visitor;
 
     /** The inodes that exist in the states read so far, within the history that is being read. */
     private InodeSet known = new InodeSet();
@@ -33,52 +35,33 @@ final class StateInodes {
     /** The segments and the seq of the state that was read last. */
     private List<Segment> later = List.of();
 
-    private long laterSeq;
+    private @Nullable CatalogState laterState;
 
-    StateInodes(StoredSegments segments, SegmentReaders readers, Catalog.InodeVisitor visitor) {
+    /** Receives inodes. */
+    @FunctionalInterface
+    interface Visitor {
+        /** @param later the segments of the next state if that has the inode too; else none */
+        void inode(long ino, CatalogInode inode, List<Segment> later) throws FsException, IOException;
+    }
+
+    StateInodes(StoredSegments segments, SegmentReaders readers, Visitor visitor) {
         this.segments = segments;
         this.readers = readers;
         this.visitor = visitor;
     }
 
-    /**
-     * Reads a state completely, and visits all its inodes.
-     *
-     * @param existing receives the numbers of these inodes, unless it is null
-     */
-    void readAll(CatalogState state, List<Segment> own, @Nullable InodeSet existing) throws FsException, IOException {
+    /** Reads a state completely, and visits all its inodes. */
+    private void readAll(CatalogState state, List<Segment> own) throws FsException, IOException {
         known = new InodeSet();
         segments.existing(own).forEach(record -> {
             if (record.kind() == Kind.INODE) {
                 known.add(record.ino());
-                if (existing != null) {
-                    existing.add(record.ino());
-                }
-                visitor.inode(record.ino(), CatalogInode.decode(record.value()));
+
+                visitor.inode(record.ino(), CatalogInode.decode(record.value()), List.of());
             }
         });
         later = own;
-        laterSeq = state.seq();
-    }
-
-    /**
-     * Begins with a state like {@link #readAll}, but reads only its directories and visits nothing. Returns the numbers
-     * of its inodes.
-     */
-    InodeSet skip(CatalogState state, List<Segment> own) throws FsException, IOException {
-        known = new Reachable(ino -> readers.merged(own, ino)).inodes();
-        later = own;
-        laterSeq = state.seq();
-        return known.copy();
-    }
-
-    /**
-     * Returns an inode from the later state, with which the present one is compared. This is cheap for an inode that
-     * has just differed, since its segment was just read.
-     */
-    @Nullable
-    CatalogInode inLater(long ino) throws FsException, IOException {
-        return inode(later, ino);
+        laterState = state;
     }
 
     /**
@@ -86,10 +69,13 @@ final class StateInodes {
      * is the first, or if the two are unrelated.
      */
     void readEarlier(CatalogState state, List<Segment> own) throws FsException, IOException {
-        // A merge of all segments keeps the seq. The states that a restore has published again all have seq 0.
-        boolean merged = state.seq() == laterSeq && laterSeq != 0;
-        if (!merged && Collections.disjoint(own, later) || Long.compareUnsigned(state.seq(), laterSeq) > 0) {
-            readAll(state, own, null);
+        CatalogState next = laterState;
+        // A merge of all segments keeps the seq. A state that a restore has published again has the seq 0.
+        if (next == null
+                || !next.history().equals(state.history())
+                || Long.compareUnsigned(state.seq(), next.seq()) > 0
+                || (state.seq() != next.seq() || state.seq() == 0) && Collections.disjoint(own, later)) {
+            readAll(state, own);
             return;
         }
         int shared = 0;
@@ -103,33 +89,18 @@ final class StateInodes {
                 readers.merged(later.subList(0, later.size() - shared), 0));
         difference.readRemoved();
         later = own;
-        laterSeq = state.seq();
-    }
-
-    private @Nullable CatalogRecord find(List<Segment> newestFirst, CatalogRecord key) throws IOException {
-        for (Segment segment : newestFirst) {
-            CatalogRecord record = readers.open(segment).get(key);
-            if (record != null) {
-                return record;
-            }
-        }
-        return null;
-    }
-
-    private @Nullable CatalogInode inode(List<Segment> newestFirst, long ino) throws FsException, IOException {
-        CatalogRecord record = find(newestFirst, RecordKeys.of(ino, Kind.INODE, 0));
-        return record == null ? null : CatalogInode.decode(record.value());
+        laterState = state;
     }
 
     /** Finds the inodes that an earlier state has and the later state lacks, or has in another form. */
     private final class Difference {
-        private final List<Segment> own;
+        private final CatalogLookup lookup;
 
         /** Inodes that the later state no longer has, and that are still to be read. */
         private final InodeSet removed = new InodeSet();
 
         Difference(List<Segment> own) {
-            this.own = own;
+            this.lookup = new CatalogLookup(own, readers);
         }
 
         void compare(RecordCursor earlier, RecordCursor next) throws FsException, IOException {
@@ -154,14 +125,21 @@ final class StateInodes {
             if (!known.contains(ino) || removed.contains(ino)) {
                 return;
             }
-            CatalogInode inode = isOwn && key.kind() == Kind.INODE ? CatalogInode.decode(key.value()) : inode(own, ino);
+            CatalogInode inode =
+                    isOwn && key.kind() == Kind.INODE ? CatalogInode.decode(key.value()) : lookup.inode(ino);
             if (inode == null) {
                 return;
             }
             if (key.kind() == Kind.INODE) {
                 // For a directory, also read the records of entries that the later state lacks: a record that has lost
                 // all its entries need not be in any segment.
-                readInode(ino, inode, EntryParts.of(inode).isEmpty() ? List.of() : EntryParts.of(inode(later, ino)));
+                visitor.inode(ino, inode, later);
+                readEntries(
+                        ino,
+                        inode,
+                        EntryParts.of(inode).isEmpty()
+                                ? List.of()
+                                : EntryParts.of(new CatalogLookup(later, readers).inode(ino)));
             } else if (EntryParts.contains(EntryParts.of(inode), key.part())) {
                 readEntries(ino, key.part());
             }
@@ -172,17 +150,17 @@ final class StateInodes {
             for (long first = removed.next(0); first != 0; first = removed.next(0)) {
                 for (long ino = first; ino != 0; ino = ino == -1 ? 0 : removed.next(ino + 1)) {
                     removed.remove(ino);
-                    CatalogInode inode = inode(own, ino);
+                    CatalogInode inode = lookup.inode(ino);
                     if (inode != null) {
-                        readInode(ino, inode, List.of());
+                        visitor.inode(ino, inode, List.of());
+                        readEntries(ino, inode, List.of());
                     }
                 }
             }
         }
 
-        private void readInode(long ino, CatalogInode inode, List<CatalogInode.Run> skipped)
+        private void readEntries(long ino, CatalogInode inode, List<CatalogInode.Run> skipped)
                 throws FsException, IOException {
-            visitor.inode(ino, inode);
             for (CatalogInode.Run run : EntryParts.of(inode)) {
                 for (long i = 0; i < run.count(); i++) {
                     if (!EntryParts.contains(skipped, run.first() + i)) {
@@ -193,7 +171,7 @@ final class StateInodes {
         }
 
         private void readEntries(long ino, long part) throws FsException, IOException {
-            CatalogRecord record = find(own, RecordKeys.of(ino, Kind.ENTRIES, part));
+            CatalogRecord record = lookup.record(ino, Kind.ENTRIES, part);
             if (record != null) {
                 for (CatalogEntries.Entry entry :
                         CatalogEntries.decode(record.value()).entries()) {

@@ -3,63 +3,58 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.host.HostClock;
 
 /**
  * Remembers the states of a catalog, so that a process which is asked again and again lists only the new ones. This
- * only saves requests: with a weekly prune, a catalog has more than 100,000 states, and {@code bench/run growth} shows
- * what undelete costs. States that prune has removed or thinned stay in the list until the caller fails to read one,
- * and calls {@link #forget}. Thread-safe.
+ * only saves requests: a catalog may have more than 100,000 states, and {@code bench/run growth} shows what
+ * {@code undelete} costs. States that prune has removed stay in the list until the caller fails to read one, and calls
+ * {@link #forget}. Thread-safe.
  */
 final class StateListing {
-    private final ObjectStorage storage;
-    private volatile List<CatalogState> whole = List.of();
-    private volatile @Nullable List<CatalogState> thinned;
+    /** After this time all states are listed again, since earlier ones may have been copied from another store. */
+    private static final long FRESH_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    StateListing(ObjectStorage storage) {
+    private final ObjectStorage storage;
+    private final HostClock clock;
+    private volatile long listedNanos;
+    private volatile List<CatalogState> known = List.of();
+
+    StateListing(ObjectStorage storage, HostClock clock) {
         this.storage = storage;
+        this.clock = clock;
     }
 
-    List<CatalogState> whole() throws IOException {
-        List<CatalogState> known = whole;
-        List<CatalogState> all = known.isEmpty() ? null : withNew(known);
+    List<CatalogState> all() throws IOException {
+        List<CatalogState> before = known;
+        List<CatalogState> all =
+                before.isEmpty() || clock.nanoTime() - listedNanos >= FRESH_NANOS ? null : withNew(before);
         if (all == null) {
-            thinned = null;
-            all = StoredStates.list(storage, CatalogState.FOLDER, "");
+            all = StoredStates.list(storage, "");
+            listedNanos = clock.nanoTime();
         }
-        whole = all;
+        known = all;
         return all;
     }
 
-    /**
-     * Returns null unless the later names continue the numbers up to the latest state. Prune or a wrong clock may leave
-     * a gap.
-     */
-    private @Nullable List<CatalogState> withNew(List<CatalogState> known) throws IOException {
-        int latest = new ExpectedStates(storage).latest();
-        List<CatalogState> all = new ArrayList<>(known);
-        for (CatalogState state :
-                StoredStates.list(storage, CatalogState.FOLDER, known.getLast().name())) {
-            if (state.number() != all.getLast().number() + 1) {
+    /** Returns null unless the later names continue the numbers up to the last state. A wrong clock may leave a gap. */
+    private @Nullable List<CatalogState> withNew(List<CatalogState> before) throws IOException {
+        int last = ExpectedStates.last(storage, before.getLast().history());
+        List<CatalogState> all = new ArrayList<>(before);
+        for (CatalogState state : StoredStates.list(storage, before.getLast().name())) {
+            if (state.number() != all.getLast().number() + 1
+                    || !state.history().equals(all.getLast().history())) {
                 return null;
             }
             all.add(state);
         }
-        return latest >= 0 && all.getLast().number() >= latest ? all : null;
-    }
-
-    List<CatalogState> thinned() throws IOException {
-        List<CatalogState> known = thinned;
-        if (known == null) {
-            known = StoredStates.list(storage, CatalogState.ENDED_FOLDER, "");
-            thinned = known;
-        }
-        return known;
+        return last >= 0 && all.getLast().number() >= last ? all : null;
     }
 
     void forget() {
-        whole = List.of();
-        thinned = null;
+        known = List.of();
     }
 }

@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.DamagedObjectException;
 
 /** A state with the list of the storage objects that it consists of, for copying it to another storage. */
 public final class StateObjects {
@@ -39,13 +40,12 @@ public final class StateObjects {
         if (state == null) {
             throw new DamagedObjectException(where + " is not a state of a catalog");
         }
-        return new StateObjects(state, StateText.decode(state, text, where));
+        return new StateObjects(state, StateText.decode(state.name(), text, where));
     }
 
-    /** Removes states, and the notes of which states to expect. */
+    /** Removes states. */
     public static void delete(ObjectStorage storage, List<CatalogState> states) throws IOException {
-        new ExpectedStates(storage).clear();
-        new StoredStates(storage).delete(states);
+        storage.delete(states.stream().map(CatalogState::name).toList());
     }
 
     public CatalogState state() {

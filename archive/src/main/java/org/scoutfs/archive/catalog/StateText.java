@@ -5,11 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.LaterFormatException;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.storage.LaterFormatException;
 
 /** Encodes and decodes the object of a state: lines of text, which the package page describes. */
-final class StateText {
+public final class StateText {
     private static final String MAGIC = "scoutfs-catalog-state ";
     private static final String VERSION = "1";
     private static final String CHECKSUM = "crc32c ";
@@ -17,7 +18,7 @@ final class StateText {
 
     private StateText() {}
 
-    static byte[] encode(CatalogState state, List<Segment> newestFirst) {
+    public static byte[] encode(CatalogState state, List<Segment> newestFirst) {
         StringBuilder text = new StringBuilder(MAGIC).append(VERSION).append('\n');
         text.append(state.name()).append('\n');
         newestFirst.forEach(segment -> text.append(segment.text()).append('\n'));
@@ -36,21 +37,21 @@ final class StateText {
      *
      * @param where the store, for messages
      */
-    static List<Segment> decode(CatalogState state, byte[] bytes, String where) throws DamagedObjectException {
+    public static List<Segment> decode(String name, byte[] bytes, String where) throws DamagedObjectException {
         String text = new String(bytes, ISO_8859_1);
         String mark = text.lines().findFirst().orElse("");
         if (mark.matches(MAGIC + "\\d{1,9}") && !mark.equals(MAGIC + VERSION)) {
             throw new LaterFormatException(
                     "%s in %s has format version %s, which this scoutfs does not know: use a newer one"
-                            .formatted(state.name(), where, mark.substring(MAGIC.length())));
+                            .formatted(name, where, mark.substring(MAGIC.length())));
         }
         int end = text.length() - CHECKSUM_BYTES;
         if (end < 0
                 || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n")
-                || !text.startsWith(MAGIC + VERSION + "\n" + state.name() + "\n")) {
+                || !text.startsWith(MAGIC + VERSION + "\n" + name + "\n")) {
             throw new DamagedObjectException(
-                    "%s in %s is damaged: replace it from a copy of the store; until then, this state cannot be read"
-                            .formatted(state.name(), where));
+                    "%s in %s is damaged: 'scoutfs archive verify --all --repair' replaces it if it can"
+                            .formatted(name, where));
         }
         return text.substring(0, end).lines().skip(2).map(Segment::parse).toList();
     }

@@ -1,13 +1,17 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.BlockCache;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.segment.SegmentBytes;
+import org.scoutfs.archive.segment.SegmentReader;
+import org.scoutfs.archive.segment.SegmentWriter;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.threads.Workers;
 import org.scoutfs.catalog.CatalogSource;
@@ -66,26 +70,6 @@ final class StoredSegments {
     /** Returns the total size of the segments that this instance has written. */
     long writtenBytes() {
         return written.get();
-    }
-
-    /**
-     * Returns the segments that are not in {@code names}, and are too old to belong to a state that is being published.
-     *
-     * @param before a Unix time; only segments written before it are returned
-     */
-    List<ObjectStorage.Info> unreferenced(Set<String> names, long before) throws IOException {
-        List<ObjectStorage.Info> others = new ArrayList<>();
-        storage.forEach(Segment.FOLDER, object -> {
-            if (!names.contains(object.name()) && object.modifiedSeconds() < before) {
-                others.add(object);
-            }
-            return true;
-        });
-        return others;
-    }
-
-    void delete(List<String> names) throws IOException {
-        storage.delete(names);
     }
 
     SegmentReader open(Segment segment, BlockCache cache) throws IOException {

@@ -3,12 +3,11 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.transfer.OrderedRequests;
 
 /** Lists, reads, writes and removes the states of a catalog in a storage. Thread-safe. */
@@ -29,36 +28,21 @@ final class StoredStates {
 
     /** Returns the whole states, oldest first. */
     List<CatalogState> list() throws IOException {
-        return remembered == null ? list(storage, CatalogState.FOLDER, "") : remembered.whole();
+        return listAll().stream().filter(state -> !state.thinned()).toList();
     }
 
-    List<CatalogState> listThinned() throws IOException {
-        return remembered == null ? list(storage, CatalogState.ENDED_FOLDER, "") : remembered.thinned();
-    }
-
-    /** Returns the whole and the thinned states, oldest first. It misses none that is thinned meanwhile. */
+    /** Returns the whole and the thinned states, oldest first. */
     List<CatalogState> listAll() throws IOException {
-        List<CatalogState> all = new ArrayList<>(list());
-        all.addAll(listThinned());
-        all.sort(null);
-        return all;
+        return remembered == null ? list(storage, "") : remembered.all();
     }
 
-    /** Lists the states of a folder whose names sort after a name, oldest first. */
-    static List<CatalogState> list(ObjectStorage storage, String folder, String after) throws IOException {
+    /** Lists the states whose names sort after a name, oldest first. */
+    static List<CatalogState> list(ObjectStorage storage, String after) throws IOException {
         List<CatalogState> states = new ArrayList<>();
-        ObjectStorage.Visitor visitor = object -> {
+        storage.forEachAfter(CatalogState.FOLDER, after, object -> {
             CatalogState state = CatalogState.parse(object.name());
-            if (state != null) {
-                states.add(state);
-            }
-            return true;
-        };
-        if (after.isEmpty()) {
-            storage.forEach(folder, visitor);
-        } else {
-            storage.forEachAfter(folder, after, visitor);
-        }
+            return state == null || states.add(state);
+        });
         states.sort(null);
         return states;
     }
@@ -72,30 +56,13 @@ final class StoredStates {
         });
     }
 
-    private @Nullable CatalogState latest() throws IOException {
-        List<CatalogState> all = list();
-        return all.isEmpty() ? null : all.getLast();
-    }
-
     /** Returns the segments of a state, newest first. */
     List<Segment> segments(CatalogState state) throws IOException {
         try {
-            return StateText.decode(state, storage.get(state.name()), storage.location());
+            return StateText.decode(state.name(), storage.get(state.name()), storage.location());
         } catch (NoSuchFileException e) {
             throw missing(state);
         }
-    }
-
-    /** Returns all segments that the given states refer to. */
-    Set<Segment> segmentsOf(List<CatalogState> by) throws IOException {
-        Set<Segment> named = new LinkedHashSet<>();
-        try (OrderedRequests<CatalogState, List<Segment>> read =
-                new OrderedRequests<>(storage.requestLink(), by, this::segments)) {
-            for (int i = 0; i < by.size(); i++) {
-                named.addAll(read.get(i));
-            }
-        }
-        return named;
     }
 
     private DamagedObjectException missing(CatalogState state) {
@@ -105,32 +72,26 @@ final class StoredStates {
     }
 
     /**
-     * Writes a new state, which is durable on return.
+     * Writes a new state, which is durable on return. It never gets the number of a lost latest state, which would hide
+     * the loss.
      *
-     * @param base the state that it builds on, or null
+     * @param base the state whose segments it shares, which may be of another history; or null
      * @param newestFirst its segments, which must already be durable
      * @throws DamagedObjectException if {@code base} was pruned, because its segments may be gone too
      */
-    CatalogState publish(@Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
+    CatalogState publish(
+            HistoryId history, @Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
             throws IOException {
-        return publish(base == null ? latest() : base, base, newestFirst, seq, unixSeconds);
-    }
-
-    /**
-     * @param before the state whose number the new one follows
-     * @param base the state whose segments it shares
-     */
-    private CatalogState publish(
-            @Nullable CatalogState before,
-            @Nullable CatalogState base,
-            List<Segment> newestFirst,
-            long seq,
-            long unixSeconds)
-            throws IOException {
-        ExpectedStates expected = new ExpectedStates(storage);
+        int before = (base != null && base.history().equals(history) ? List.of(base) : listAll())
+                .stream()
+                        .filter(one -> one.history().equals(history))
+                        .mapToInt(CatalogState::number)
+                        .max()
+                        .orElse(-1);
         CatalogState state = new CatalogState(
+                history,
                 Math.max(0, unixSeconds),
-                expected.nextNumber(before == null ? 0 : before.number() + 1),
+                Math.max(before, ExpectedStates.last(storage, history)) + 1,
                 seq,
                 newestFirst.isEmpty() ? 0 : newestFirst.getFirst().id());
         storage.put(state.name(), StateText.encode(state, newestFirst));
@@ -148,27 +109,7 @@ final class StoredStates {
                 throw missing(state);
             }
         }
-        expected.published(state.number());
+        ExpectedStates.published(storage, state);
         return state;
-    }
-
-    /**
-     * Publishes an existing state again as the latest, with seq 0, as if none of the volume's changes were known.
-     *
-     * @throws DamagedObjectException if the state was pruned
-     */
-    CatalogState republish(CatalogState state, long unixSeconds) throws IOException {
-        return publish(latest(), state, segments(state), 0, unixSeconds);
-    }
-
-    /** Writes the thinned form of a state, whose first segment has the inodes that stay. */
-    void writeThinned(CatalogState state, Segment ended) throws IOException {
-        List<Segment> all = new ArrayList<>(segments(state));
-        all.addFirst(ended);
-        storage.put(state.asThinned().name(), StateText.encode(state.asThinned(), all));
-    }
-
-    void delete(List<CatalogState> states) throws IOException {
-        storage.delete(states.stream().map(CatalogState::name).toList());
     }
 }

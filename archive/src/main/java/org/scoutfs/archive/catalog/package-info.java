@@ -37,17 +37,6 @@
  * crc32c 0a1b2c3d                                                            of all lines before
  * </pre>
  *
- * <h2>A segment</h2>
- *
- * <pre>
- * blocks       {@link org.scoutfs.archive.catalog.PackedBlock}: records of up to 128 KiB, compressed. When there are enough of a level, a block of the
- *              level above follows that has the first key, the offset and the length of each. The last block is the root
- * trailer      {@link org.scoutfs.archive.catalog.SegmentTrailer}: where the root is, and the version of the format
- * </pre>
- *
- * <p>The last 64 KiB are read first. They have the root, so a key in a segment of up to a million inodes costs one more
- * read, in larger ones two. Reading a whole segment fetches up to 4 MiB at once.
- *
  * <h2>The index of removals</h2>
  *
  * <p>{@link org.scoutfs.archive.catalog.RemovalIndex} has records of the kind {@code VOLUME} and the inode 0. Each

@@ -183,7 +183,7 @@ public final class Copier {
      * @param unchanged if false, the object is returned even if the file changes meanwhile
      * @return the object; null if the file changed meanwhile
      */
-    PackWriter.@Nullable Encoded encode(long ino, VolumeFile file, VolumeFile.State state, boolean unchanged)
+    public PackWriter.@Nullable Encoded encode(long ino, VolumeFile file, VolumeFile.State state, boolean unchanged)
             throws FsException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(VolumeFile.wholeBlocks(state.size()), VolumeFile.BLOCK);

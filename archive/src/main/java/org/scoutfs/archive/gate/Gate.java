@@ -1,9 +1,11 @@
 package org.scoutfs.archive.gate;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,104 +13,100 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.gate.Witness.Claim;
 import org.scoutfs.archive.gate.Witness.Version;
-import org.scoutfs.archive.gate.Witness.Want;
-import org.scoutfs.archive.gate.Witness.Who;
+import org.scoutfs.archive.pool.Checked;
+import org.scoutfs.archive.pool.CopyAccess;
+import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.LargeName;
-import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
-import org.scoutfs.archive.store.SmallObjects;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.transfer.OrderedRequests;
-import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
-import org.scoutfs.host.HostClock;
 
 /**
- * The only way to delete contents from a directory or a bucket. An object stays if the {@link Witness} has a claim to a
- * version in it, unless a reader would find a sound copy without that object. Not thread-safe.
+ * The only way to delete states, segments and contents from a directory or a bucket. An object with contents stays if
+ * the {@link Witness} has a claim to a version in it, or it is younger than the cut-off, unless a reader would find a
+ * sound copy without it. Not thread-safe.
  */
-public final class Gate implements AutoCloseable {
-    /** Packs are examined together while their sizes add up to no more than this, which bounds the memory. */
-    private static final long TOGETHER_BYTES = 4 << 20;
-
-    private final Volume volume;
+public final class Gate {
+    private final StoreSet stores;
     private final ArchiveStore store;
     private final Witness witness;
+    private final boolean asksStates;
     private final Consumer<String> alerts;
 
     /** The objects that the last {@link #examine} has let pass. */
     private final Set<String> passed = new HashSet<>();
 
+    private @Nullable Set<String> namedSegments;
+    private @Nullable Set<String> namedPacks;
     private boolean disagreed;
 
-    /** A copy in an object that is to be deleted, with one claim to its version. */
-    private record Claim(CopyLocation held, Want want) {
-        /** Without a record, only a list of moves can lead from the copy to its replacement. */
-        CopyLocation start() {
-            return Objects.requireNonNullElse(want.location(), held);
-        }
-    }
-
-    /** An object that is to be deleted, with the claims to its copies. */
-    private record Claimed(ObjectStorage.Info object, List<Claim> claims) {
-        List<CopyLocation> starts() {
-            return claims.stream()
-                    .flatMap(claim -> Stream.of(claim.start(), claim.held))
-                    .distinct()
-                    .toList();
-        }
-    }
+    /** A claim to a copy in an object that is to be deleted, with the other copies that a reader would try. */
+    private record Doubt(CopyLocation held, Claim claim, List<CopyLocation> others) {}
 
     /**
+     * @param asksStates false if a full store gives up what only the latest state has
      * @param alerts receives a sentence for each object about which the caller and the witness disagree, or which
      *     cannot be examined
      */
-    public Gate(Volume volume, ArchiveStore store, HostClock clock, Consumer<String> alerts) {
-        this.volume = volume;
+    public Gate(StoreSet stores, ArchiveStore store, Witness witness, boolean asksStates, Consumer<String> alerts) {
+        this.stores = stores;
         this.store = store;
-        this.witness = new Witness(store, clock);
+        this.witness = witness;
+        this.asksStates = asksStates;
         this.alerts = alerts;
     }
 
-    /**
-     * Returns the names of those objects that may be deleted together.
-     *
-     * @param givenUp the objects that a full store gives up on purpose; only files can keep these
-     */
-    public Set<String> examine(List<ObjectStorage.Info> objects, Set<String> givenUp) throws FsException, IOException {
+    /** Returns the names of those objects that may be deleted together. Segments have to come after their states. */
+    public Set<String> examine(List<ObjectStorage.Info> objects) throws FsException, IOException {
         passed.clear();
         Set<String> doomed = objects.stream().map(ObjectStorage.Info::name).collect(Collectors.toSet());
-        List<ObjectStorage.Info> together = new ArrayList<>();
-        long bytes = 0;
+        List<ObjectStorage.Info> contents = new ArrayList<>();
         for (ObjectStorage.Info object : objects) {
-            if (!ArchiveStore.holdsCopies(object.name())) {
+            if (ArchiveStore.holdsCopies(object.name())) {
+                contents.add(object);
+            } else if (mayGo(object.name())) {
                 passed.add(object.name());
-                continue;
             }
-            witness.requireStates();
-            if (bytes + object.bytes() > TOGETHER_BYTES) {
-                passReplaced(passUnclaimed(together, givenUp), doomed);
-                together.clear();
-                bytes = 0;
-            }
-            together.add(object);
-            bytes += object.bytes();
         }
-        passReplaced(passUnclaimed(together, givenUp), doomed);
+        boolean _ = !contents.isEmpty() && store.table().refresh();
+        try (OrderedRequests<ObjectStorage.Info, Optional<List<CopyLocation>>> indexes =
+                new OrderedRequests<>(store.storage().requestLink(), contents, this::copiesIn)) {
+            for (int i = 0; i < contents.size(); i++) {
+                ObjectStorage.Info object = contents.get(i);
+                List<CopyLocation> copies = indexes.get(i).orElse(null);
+                if (copies == null ? isUnnamed(object) : isDispensable(object, copies, doomed)) {
+                    passed.add(object.name());
+                }
+            }
+        }
         return Set.copyOf(passed);
+    }
+
+    private boolean mayGo(String name) throws FsException, IOException {
+        CatalogState state = CatalogState.parse(name);
+        if (state != null && !witness.mayGo(state)) {
+            alert(name, "it has a moment of the past that is to be kept");
+            return false;
+        }
+        if (name.startsWith(Segment.FOLDER)) {
+            namedSegments = namedSegments == null ? witness.namedSegments() : namedSegments;
+            return !namedSegments.contains(name);
+        }
+        return true;
     }
 
     /** Deletes objects that the last {@link #examine} has returned. */
@@ -128,80 +126,57 @@ public final class Gate implements AutoCloseable {
         }
     }
 
-    /** Lets the objects pass in which nothing is wanted, and returns the others that can be read. */
-    private List<Claimed> passUnclaimed(List<ObjectStorage.Info> objects, Set<String> givenUp)
+    private void alert(String object, String why) {
+        disagreed = true;
+        alerts.accept(Witness.alert(store, Storages.where(store.location(), object), why));
+    }
+
+    /** Returns what an object says that it holds; nothing if it is a pack whose index is cold or damaged. */
+    private Optional<List<CopyLocation>> copiesIn(ObjectStorage.Info object) throws IOException {
+        try {
+            return Optional.of(
+                    object.cold() || LargeName.parse(object.name()) != null
+                            ? store.copiesIn(object)
+                            : PackIndex.readFromPack(store.storage(), object));
+        } catch (IOException e) {
+            try {
+                return Optional.of(store.copiesIn(object));
+            } catch (ColdObjectException | DamagedObjectException _) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    private boolean isUnnamed(ObjectStorage.Info pack) throws FsException, IOException {
+        namedPacks = namedPacks == null ? witness.namedPacks(store) : namedPacks;
+        return pack.modifiedSeconds() <= witness.cutOff(store.id()) && !namedPacks.contains(pack.name());
+    }
+
+    private boolean isDispensable(ObjectStorage.Info object, List<CopyLocation> copies, Set<String> doomed)
             throws FsException, IOException {
-        List<Claimed> claimed = new ArrayList<>();
-        try (OrderedRequests<ObjectStorage.Info, Optional<List<CopyLocation>>> indexes =
-                new OrderedRequests<>(store.storage().requestLink(), objects, this::copiesIn)) {
-            for (int i = 0; i < objects.size(); i++) {
-                ObjectStorage.Info object = objects.get(i);
-                try {
-                    List<CopyLocation> copies = indexes.get(i).orElse(null);
-                    List<Claim> claims = copies == null ? List.of() : claims(copies, givenUp.contains(object.name()));
-                    if (!claims.isEmpty()) {
-                        claimed.add(new Claimed(object, claims));
-                    } else if (copies != null || !witness.isNamed(object.name())) {
-                        passed.add(object.name());
-                    }
-                } catch (IOException e) {
-                    reportUnreadable(object, e);
-                }
-            }
-        }
-        return claimed;
-    }
-
-    private List<Claim> claims(List<CopyLocation> copies, boolean givenUp) throws FsException, IOException {
-        Map<Version, List<Want>> wants = witness.ask(
-                volume, copies.stream().map(copy -> Version.of(copy.name())).toList());
-        List<Claim> claims = new ArrayList<>();
+        Map<Version, List<Claim>> claims = witness.claims(
+                store.id(), copies.stream().map(copy -> Version.of(copy.name())).toList(), asksStates);
+        List<Doubt> doubts = new ArrayList<>();
         for (CopyLocation copy : copies) {
-            wants.getOrDefault(Version.of(copy.name()), List.of()).stream()
-                    .filter(want -> !givenUp || want.who() != Who.STATE)
-                    .forEach(want -> claims.add(new Claim(copy, want)));
-        }
-        return claims;
-    }
-
-    /** Lets the objects pass whose wanted copies a reader would find elsewhere. */
-    private void passReplaced(List<Claimed> objects, Set<String> doomed) throws IOException {
-        try (OrderedRequests<Claimed, Set<CopyLocation>> replaced = new OrderedRequests<>(
-                store.storage().requestLink(), objects, one -> soundWithout(doomed, one.starts()))) {
-            for (int i = 0; i < objects.size(); i++) {
-                Claimed one = objects.get(i);
-                try {
-                    if (isDispensable(one.object, one.claims, replaced.get(i))) {
-                        passed.add(one.object.name());
-                    }
-                } catch (IOException e) {
-                    reportUnreadable(one.object, e);
+            List<Claim> all = new ArrayList<>(Objects.requireNonNull(claims.get(Version.of(copy.name()))));
+            if (object.modifiedSeconds() > witness.cutOff(store.id())) {
+                all.add(new Claim("keep-past", List.of(), true));
+            }
+            CopyLocation held = all.isEmpty() ? copy : store.identify(object, copy);
+            for (Claim claim : all) {
+                if (mayServe(held, claim)) {
+                    doubts.add(new Doubt(held, claim, others(held, claim, doomed)));
                 }
             }
         }
-    }
-
-    private void reportUnreadable(ObjectStorage.Info object, IOException failure) throws IOException {
-        store.checkPresent();
-        alerts.accept(Storages.where(store.location(), object.name())
-                + " stays, since it or its replacement cannot be read: " + Reason.of(failure));
-    }
-
-    private boolean isDispensable(ObjectStorage.Info object, List<Claim> claims, Set<CopyLocation> replaced)
-            throws IOException {
-        for (Claim claim : claims) {
-            // A spare copy is wanted while the recorded one is damaged. No record leads to it, so it is enough that it
-            // has been moved.
-            if (!replaced.contains(claim.start())
-                    && !replaced.contains(claim.held)
-                    && !hasOtherContents(object, claim)) {
-                // A file may have lost its name since prune has read it, which is no disagreement.
-                if (claim.want.who() != Who.UNREADABLE_FILE) {
-                    disagreed = true;
-                    alerts.accept(witness.alert(
-                            Storages.where(store.location(), object.name()),
-                            Version.of(claim.held.name()),
-                            claim.want));
+        Set<CopyLocation> sound = sound(doubts.stream()
+                .flatMap(doubt -> doubt.others.stream())
+                .distinct()
+                .toList());
+        for (Doubt doubt : doubts) {
+            if (Collections.disjoint(doubt.others, sound)) {
+                if (doubt.claim.isSure()) {
+                    alert(object.name(), Witness.describe(Version.of(doubt.held.name()), doubt.claim));
                 }
                 return false;
             }
@@ -209,101 +184,52 @@ public final class Gate implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Returns what an object says that it holds; nothing if it is a pack whose index is cold or damaged. The name of an
-     * object outside a pack gives no digest.
-     */
-    private Optional<List<CopyLocation>> copiesIn(ObjectStorage.Info object) throws IOException {
-        LargeName own = LargeName.parse(object.name());
-        if (own != null) {
-            return Optional.of(List.of(new CopyLocation(
-                    new ObjectName(own.ino(), own.version(), ""),
-                    new CopyLocation.Part(object.name(), 0, object.bytes()))));
-        }
-        try {
-            return Optional.of(PackIndex.readFromPack(store.storage(), object));
-        } catch (IOException e) {
-            try {
-                return Optional.of(PackIndex.read(store.storage(), object));
-            } catch (ColdObjectException | DamagedObjectException _) {
-                return Optional.empty();
-            }
-        }
-    }
-
-    /**
-     * Inode numbers and versions repeat in another history. The digest shows whether a copy could serve a claim at all.
-     */
-    private boolean hasOtherContents(ObjectStorage.Info object, Claim claim) throws IOException {
-        ObjectName held = claim.held.name();
-        try {
-            return !claim.start().object().equals(object.name())
-                    && !claim.start()
-                            .name()
-                            .equals(
-                                    claim.held.isInPack()
-                                            ? held
-                                            : store.layout()
-                                                    .identify(object, held.ino(), held.version())
-                                                    .name());
-        } catch (ObjectException e) {
-            return false;
-        }
-    }
-
-    /**
-     * Returns the locations from which a reader would get sound contents if the doomed objects were gone. No list is
-     * believed: the bytes are read.
-     */
-    private Set<CopyLocation> soundWithout(Set<String> doomed, List<CopyLocation> locations) throws IOException {
-        Set<CopyLocation> sound = new HashSet<>();
-        store.moved().dropCache();
-        List<MovedObjects.Located> _ = store.moved().follow(locations, together -> {
-            String name = together.getFirst().now().object();
-            ObjectStorage.Info object =
-                    doomed.contains(name) ? null : store.storage().info(name);
-            List<CopyLocation> copies =
-                    together.stream().map(MovedObjects.Located::now).distinct().toList();
-            boolean all = object != null && areSound(object, copies);
-            for (MovedObjects.Located one : together) {
-                if (all || (object != null && copies.size() > 1 && areSound(object, List.of(one.now())))) {
-                    sound.add(one.named());
-                }
-            }
-            // A reader goes on from a damaged copy to its replacement, too.
-            return all;
-        });
-        return sound;
-    }
-
-    private boolean areSound(ObjectStorage.Info object, List<CopyLocation> copies) throws IOException {
-        boolean packed = copies.getFirst().isInPack();
-        try {
-            if (object.cold()) {
-                // A cold object is compared by its length, the server's checksum and its index.
-                ObjectStorage.Info _ = store.inspect(copies.getFirst());
-                return !packed
-                        || Set.copyOf(PackIndex.read(store.storage(), object)).containsAll(copies);
-            }
-            if (packed) {
-                SmallObjects.readExactly(store.storage(), copies);
+    /** Inode numbers and versions repeat in another history. The digest shows whether a copy could serve a claim. */
+    private boolean mayServe(CopyLocation held, Claim claim) throws IOException {
+        for (ArchiveRecord record : claim.records()) {
+            CopyLocation row = store.table().lookUp(record.object());
+            if (record.object().equals(held.name())
+                    || record.location().object().equals(held.object())
+                    || held.equals(row)) {
                 return true;
             }
-            for (CopyLocation copy : copies) {
-                try (StoredObject contents = store.open(copy)) {
-                    contents.readAll();
-                }
-            }
-            return true;
-        } catch (UnreadableObjectException e) {
-            throw e;
-        } catch (ObjectException | EOFException e) {
-            return false;
         }
+        return claim.records().isEmpty() || held.name().digest().isEmpty();
     }
 
-    @Override
-    public void close() throws IOException {
-        witness.close();
+    /** Returns where a reader would look for the claimed contents, if the doomed objects were gone. */
+    private List<CopyLocation> others(CopyLocation held, Claim claim, Set<String> doomed) throws IOException {
+        List<CopyLocation> others = new ArrayList<>();
+        Set<ObjectName> names = new LinkedHashSet<>(
+                claim.records().stream().map(ArchiveRecord::object).toList());
+        if (names.isEmpty() && !held.name().digest().isEmpty()) {
+            names.add(held.name());
+        }
+        for (ObjectName name : names) {
+            claim.records().stream()
+                    .filter(record ->
+                            record.store() == store.id() && record.object().equals(name))
+                    .forEach(record -> others.add(record.location()));
+            Optional.ofNullable(store.table().lookUp(name)).ifPresent(others::add);
+        }
+        others.removeIf(other -> doomed.contains(other.object()));
+        return others;
+    }
+
+    /** Returns those of some copies that are sound. Nothing is believed: the bytes are read. */
+    private Set<CopyLocation> sound(List<CopyLocation> copies) throws IOException {
+        Set<CopyLocation> sound = new HashSet<>();
+        Map<String, Boolean> cold = new HashMap<>();
+        for (Map.Entry<CopyLocation, Checked> copy : Checked.read(stores, store, copies, CopyAccess.EXACT, _ -> false)
+                .entrySet()) {
+            CopyLocation at = copy.getKey();
+            if (copy.getValue().failure() instanceof ColdObjectException && !cold.containsKey(at.object())) {
+                cold.put(at.object(), store.tables().isIntact(at));
+            }
+            if (copy.getValue().failure() == null || cold.getOrDefault(at.object(), false)) {
+                sound.add(at);
+            }
+        }
+        return sound;
     }
 }

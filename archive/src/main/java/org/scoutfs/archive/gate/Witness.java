@@ -2,59 +2,78 @@ package org.scoutfs.archive.gate;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.catalog.SortedLines;
-import org.scoutfs.archive.pool.Inheritance;
+import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.catalog.HistoryId;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.CatalogMark;
+import org.scoutfs.archive.record.OfflineContents;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ObjectName;
-import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.format.OfflineVersion;
 import org.scoutfs.fs.Modes;
-import org.scoutfs.host.HostClock;
+import org.scoutfs.host.Host;
 
 /**
- * Says who wants one data version of one inode from a store. It reads the states once, at the first question, and the
- * files each time. Not thread-safe.
+ * Says which states may go, and who wants one data version of one inode. It lists the states once, and reads the files
+ * each time. Not thread-safe.
  */
-public final class Witness implements AutoCloseable {
-    private static final long MEMORY_BYTES = 24 << 20;
-    private static final int BATCH = 4096;
+public final class Witness {
+    private static final int GROUP = 1024;
 
-    private final ArchiveStore store;
-    private final HostClock clock;
+    private final @Nullable Volume volume;
+    private final List<Catalog> catalogs;
+    private final ArchiveSettings settings;
+    private final long cutOff;
+    private final ExpectedStates expected = new ExpectedStates();
+    private final Map<HistoryId, Integer> reached;
+    private final List<ArchiveStore> stores;
 
-    /**
-     * Lines {@code LOCATION|STORE} for the records in states, which begin with inode number and data version, and a
-     * line for each pack that they name.
-     */
-    private final SortedLines records = new SortedLines(MEMORY_BYTES);
+    /** Each state with the time since which it surely exists: the later one of the agent's and the store's clock. */
+    private final NavigableMap<CatalogState, Long> states = new TreeMap<>();
 
-    private final Map<Long, Inheritance> inherited = new TreeMap<>();
+    /** The earliest such time among the states that follow each state. */
+    private final Map<CatalogState, Long> ends = new HashMap<>();
 
-    /**
-     * The inodes of the latest state that are not regular files, if another history may have left copies with their
-     * numbers.
-     */
-    private final InodeSet special = new InodeSet();
+    private final Map<CatalogState, Tree> trees = new HashMap<>();
+    private final Map<Long, List<CatalogState>> asked = new HashMap<>();
 
-    private @Nullable List<String> gaps;
-    private String lastPack = "";
+    /** The states of which {@link #losesNothing} has found that the next one has it all. */
+    private final Set<CatalogState> repeated = new HashSet<>();
 
     /** One data version of one inode. */
     public record Version(long ino, long number) {
@@ -63,159 +82,335 @@ public final class Witness implements AutoCloseable {
         }
     }
 
-    /** Who wants a version. */
-    public enum Who {
-        FILE,
-        STATE,
-        /** A file exists, but has no name or cannot be read, so it may want any version. */
-        UNREADABLE_FILE
-    }
-
     /**
      * A claim to a version.
      *
-     * @param location where a reader would begin to look for it; null if that is not known
+     * @param who words that name the claimant
+     * @param records its records of that version; none if it may only come to want it, or cannot be read
+     * @param isSure whether the claimant certainly wants the version, so that giving it up would be a mistake
      */
-    public record Want(Who who, @Nullable CopyLocation location) {}
-
-    public Witness(ArchiveStore store, HostClock clock) {
-        this.store = store;
-        this.clock = clock;
-    }
+    public record Claim(String who, List<ArchiveRecord> records, boolean isSure) {}
 
     /**
-     * Returns the claims to each of some versions.
-     *
      * @param volume null if only the states can be asked
-     * @throws IOException also if a state is missing or damaged, because it may want any version
+     * @param stores the stores whose catalogs and settings count
      */
-    public Map<Version, List<Want>> ask(@Nullable Volume volume, Collection<Version> versions)
+    public Witness(@Nullable Volume volume, List<ArchiveStore> stores, Host host) throws FsException, IOException {
+        this.volume = volume;
+        this.stores = stores;
+        this.catalogs = stores.stream()
+                .sorted(Comparator.comparing(store -> store.storage().isRemote()))
+                .map(store -> Catalog.of(store, host))
+                .toList();
+        this.settings = volume == null ? ArchiveSettings.read(stores.getFirst()) : ArchiveSettings.read(volume);
+        this.cutOff = host.clock().wallTime().seconds() - KeepPast.forPrune(settings, stores);
+        CatalogMark mark = volume == null ? null : CatalogMark.read(volume);
+        if (mark != null && mark.number() >= 0) {
+            expected.expect(mark.history(), mark.number());
+        }
+        readNotes();
+        this.reached = expected.reached();
+        for (Catalog catalog : catalogs) {
+            catalog.storedTimes()
+                    .forEach((state, stored) -> states.merge(state, Math.max(stored, state.unixSeconds()), Math::min));
+        }
+
+        for (List<CatalogState> history : Catalog.histories(states.keySet())) {
+            long end = mark != null && mark.history().equals(history.getLast().history())
+                    ? Long.MAX_VALUE
+                    : endOf(history.getLast());
+            for (CatalogState state : history.reversed()) {
+                ends.put(state, end);
+                end = Math.min(end, Objects.requireNonNull(states.get(state)));
+            }
+        }
+    }
+
+    /** Reads which states the stores expect. Call it again after lost ones were given up. */
+    public void readNotes() throws IOException {
+        for (ArchiveStore store : stores) {
+            expected.add(store.catalogStorage());
+        }
+    }
+
+    private long endOf(CatalogState state) {
+        return states.entrySet().stream()
+                .filter(other -> other.getKey().follows(state))
+                .mapToLong(Map.Entry::getValue)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the Unix time after which a store has to keep each version that has lived. */
+    public long cutOff(long store) {
+        return Math.max(cutOff, KeepPast.horizon(settings, store));
+    }
+
+    /** Returns whether a state may be deleted. */
+    public boolean mayGo(CatalogState state) throws FsException, IOException {
+        long ofAll = settings.stores().stream()
+                .filter(store -> store.state() != KnownStore.State.LOST)
+                .mapToLong(store -> cutOff(store.id()))
+                .min()
+                .orElse(cutOff);
+        return ends.getOrDefault(state, Long.MAX_VALUE) <= ofAll
+                || repeated.contains(state)
+                || expected.isDropped(state) && !isReadable(state);
+    }
+
+    private boolean isReadable(CatalogState state) throws FsException, IOException {
+        for (Catalog catalog : catalogs) {
+            if (catalog.has(state) && catalog.verify(List.of(state), _ -> {}).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the next state has each inode and each archived version of a state. If so, the state may go. */
+    public boolean losesNothing(CatalogState state, CatalogLookup own, CatalogState next, CatalogLookup later)
             throws FsException, IOException {
-        requireStates();
-        Map<Version, List<Want>> wants = new LinkedHashMap<>();
-        for (Version version : versions) {
-            wants.put(version, ofStates(version));
+        boolean same = next.history().equals(state.history())
+                && next.number() > state.number()
+                && !next.thinned()
+                && !state.thinned()
+                // A merge publishes the same moment again.
+                && (state.seq() == next.seq() && state.seq() != 0 || !new Difference(own, later).losesSomething());
+        if (same) {
+            repeated.add(state);
         }
-        List<Version> all = List.copyOf(wants.keySet());
-        for (int first = 0; volume != null && first < all.size(); first += BATCH) {
-            List<Version> some = all.subList(first, Math.min(all.size(), first + BATCH));
-            FileWitness files = new FileWitness(
-                    volume,
-                    store,
-                    some.stream().map(Version::ino).distinct().sorted().toList(),
-                    special);
-            some.forEach(version -> Objects.requireNonNull(wants.get(version)).addAll(files.wants(version)));
-        }
-        return wants;
+        return same;
     }
 
-    /** Returns whether a state names a pack. This is all that can be asked about a pack without an index. */
-    boolean isNamed(String pack) throws FsException, IOException {
-        requireStates();
-        return !records.startingWith(pack + "|").isEmpty();
-    }
-
-    private List<Want> ofStates(Version version) throws IOException {
-        List<Want> wants = new ArrayList<>();
-        for (String line : records.startingWith(new ObjectName(version.ino, version.number, "").toString())) {
-            String[] words = line.split("\\|", -1);
-            CopyLocation location = CopyLocation.parse(words[0]);
-            Inheritance from = inherited.get(Long.parseLong(words[1]));
-            wants.add(new Want(Who.STATE, from == null ? location : inHeir(from, location)));
+    /** Returns the names of the segments that the states have which are there now, or are being written. */
+    public Set<String> namedSegments() throws IOException {
+        Set<String> named = new HashSet<>();
+        Set<CatalogState> read = new HashSet<>();
+        Set<CatalogState> unread = new HashSet<>();
+        for (Catalog catalog : catalogs) {
+            catalog.unfinishedSegments().forEach(segment -> named.add(segment.name()));
         }
-        return wants;
-    }
-
-    private static @Nullable CopyLocation inHeir(Inheritance from, CopyLocation location) throws IOException {
-        try {
-            ArchiveRecord found = from.find(location.name());
-            return found != null && Version.of(found.object()).equals(Version.of(location.name()))
-                    ? found.location()
-                    : null;
-        } catch (DamagedObjectException e) {
-            return null;
-        }
-    }
-
-    void requireStates() throws FsException, IOException {
-        gaps = gaps == null ? readStates() : gaps;
-        if (!gaps.isEmpty()) {
-            throw new DamagedObjectException("nothing is destroyed while it is unknown what the states need: "
-                    + gaps.getFirst() + "; see 'scoutfs archive verify --all'");
-        }
-    }
-
-    private List<String> readStates() throws FsException, IOException {
-        Inheritance.in(store).forEach(one -> inherited.put(one.retired(), one));
-        List<Inheritance> catalogs = List.copyOf(inherited.values());
-        // A store that was retired and taken back may have inherited its own past.
-        inherited.remove(store.id());
-        Catalog own = new Catalog(store.storage(), clock);
-        CatalogState latest = own.latest();
-        StoreHistory history = StoreHistory.read(store.storage());
-        int first = history == null ? 0 : history.firstState();
-        List<String> found = new ArrayList<>(own.forEachInode((state, ino, inode) -> {
-            if (first > 0
-                    && state.number() >= first
-                    && state.equals(latest)
-                    && !Modes.isRegular(inode.item().mode())) {
-                boolean _ = special.add(ino);
-            }
-            add(store.id(), ino, inode);
-        }));
-        for (Inheritance one : catalogs) {
-            found.addAll(
-                    new Catalog(one.storage(), clock).forEachInode((_, ino, inode) -> add(one.retired(), ino, inode)));
-        }
-        store.checkPresent();
-        return found;
-    }
-
-    /**
-     * A state wants the record of the store that wrote it, and each later version that an interim copy or a retired
-     * store had.
-     */
-    private void add(long writer, long ino, CatalogInode inode) throws IOException {
-        Map<ArchiveRecord, Boolean> all =
-                ArchiveRecord.all(ino, inode, id -> id == writer || inherited.containsKey(id));
-        Map<Long, ArchiveRecord> finished = new HashMap<>();
-        all.forEach((record, interim) -> {
-            if (!interim) {
-                finished.put(record.store(), record);
-            }
-        });
-        for (ArchiveRecord record : all.keySet()) {
-            if (!isOutdone(record, finished.get(writer)) && !isOutdone(record, finished.get(record.store()))) {
-                records.add(record.location() + "|" + record.store());
-                if (record.location().isInPack() && !record.location().object().equals(lastPack)) {
-                    lastPack = record.location().object();
-                    records.add(lastPack + "|");
+        for (Catalog catalog : catalogs) {
+            List<CatalogState> some = catalog.allStates().stream()
+                    .filter(state -> !read.contains(state))
+                    .toList();
+            try (OrderedRequests<CatalogState, List<Segment>> segments = catalog.segments(some)) {
+                for (int i = 0; i < some.size(); i++) {
+                    try {
+                        segments.get(i).forEach(segment -> named.add(segment.name()));
+                        read.add(some.get(i));
+                    } catch (DamagedObjectException e) {
+                        unread.add(some.get(i));
+                    }
                 }
             }
         }
+        unread.removeIf(state -> read.contains(state) || expected.isDropped(state));
+        if (!unread.isEmpty()) {
+            throw unknown(unread.iterator().next().name() + " cannot be read");
+        }
+        return named;
     }
 
-    static boolean isOutdone(ArchiveRecord record, @Nullable ArchiveRecord by) {
-        return by != null && !by.equals(record) && Long.compareUnsigned(by.version(), record.version()) >= 0;
+    private static DamagedObjectException unknown(String why) {
+        return new DamagedObjectException("nothing is destroyed while it is unknown what the states need: " + why
+                + "; see 'scoutfs archive verify --all'");
     }
 
     /**
-     * Raises the alert for a copy that was about to be destroyed although it is wanted, and returns its text.
-     *
-     * @param what names the object or the cartridge
+     * Returns the states that speak for the past of a store. A version that was written before the cut-off, and lived
+     * after it, lived at the cut-off. So the first states after it are enough. The last one is asked too.
      */
-    public String alert(String what, Version version, Want want) {
-        String text = what + " was about to be destroyed, and is kept: "
-                + (want.who == Who.STATE ? "a kept state" : "a file") + " still wants version "
-                + Long.toUnsignedString(version.number) + " of inode " + Long.toUnsignedString(version.ino)
-                + ", which has no other sound copy in this store. Run 'scoutfs archive verify --all --repair',"
-                + " and prune again; if this repeats, report it as a bug";
+    private List<CatalogState> asked(long store) throws FsException, IOException {
+        if (asked.containsKey(store)) {
+            return asked.get(store);
+        }
+        SortedMap<HistoryId, BitSet> missing = expected.missing(reached, states.keySet());
+        for (Map.Entry<HistoryId, BitSet> lost : missing.entrySet()) {
+            if (endOf(new CatalogState(lost.getKey(), 0, lost.getValue().length() - 1, 0, 0)) > cutOff(store)) {
+                throw unknown(
+                        ExpectedStates.describe(missing, catalogs.getFirst().location()));
+            }
+        }
+        List<CatalogState> kept = new ArrayList<>();
+        for (CatalogState state : states.keySet()) {
+            if (Objects.requireNonNull(ends.get(state)) > cutOff(store)
+                    && (!expected.isDropped(state) || isReadable(state))) {
+                kept.add(state);
+            }
+        }
+        List<CatalogState> some = Catalog.histories(kept).stream()
+                .flatMap(history -> Stream.concat(history.stream().limit(2), Stream.of(history.getLast()))
+                        .distinct())
+                .toList();
+        asked.put(store, some);
+        return some;
+    }
+
+    @FunctionalInterface
+    private interface Question<T> {
+        T ask(Tree tree) throws FsException, IOException;
+    }
+
+    private <T> T ask(CatalogState state, Question<T> question) throws IOException {
+        String why = "";
+        for (Catalog catalog : catalogs) {
+            try {
+                Tree tree = trees.containsKey(state) ? trees.get(state) : new Tree(catalog.lookup(state));
+                trees.put(state, tree);
+                return question.ask(tree);
+            } catch (ObjectException | FsException e) {
+                trees.remove(state);
+                why = Reason.of(e);
+            }
+        }
+        throw unknown(why);
+    }
+
+    /**
+     * Returns the claims to each of some versions that a store got before its {@link #cutOff}.
+     *
+     * @param asksStates false if a full store gives up what only the latest state has
+     * @throws IOException also if a state is missing or damaged, because it may want any version
+     */
+    public Map<Version, List<Claim>> claims(long store, Collection<Version> versions, boolean asksStates)
+            throws FsException, IOException {
+        Map<Version, List<Claim>> claims =
+                new TreeMap<>(Comparator.comparingLong(Version::ino).thenComparingLong(Version::number));
+        versions.forEach(version -> claims.put(version, new ArrayList<>()));
+        for (CatalogState state : asksStates ? asked(store) : List.<CatalogState>of()) {
+            for (Map.Entry<Version, List<Claim>> version : claims.entrySet()) {
+                ask(state, tree -> claimOf(state, tree, store, version.getKey()))
+                        .ifPresent(version.getValue()::add);
+            }
+        }
+        for (List<Version> some : claims.keySet().stream()
+                .gather(Gatherers.windowFixed(4 * GROUP))
+                .toList()) {
+            askFiles(store, some, claims);
+        }
+        return claims;
+    }
+
+    private Optional<Claim> claimOf(CatalogState state, Tree tree, long store, Version version)
+            throws FsException, IOException {
+        CatalogInode inode = tree.lookup.inode(version.ino);
+        if (inode == null || !Modes.isRegular(inode.item().mode())) {
+            return Optional.empty();
+        }
+        Map<ArchiveRecord, Boolean> all = ArchiveRecord.valid(version.ino, inode);
+        List<ArchiveRecord> records = recordsOf(version, store, all);
+        CatalogState next = states.higherKey(state);
+        // A later state may have the record of a copy that was being made.
+        boolean mayCome = next != null
+                && next.history().equals(state.history())
+                && inode.item().size() > 0
+                && Long.compareUnsigned(version.number, inode.item().dataVersion()) <= 0
+                && isLatest(version, all);
+        return records.isEmpty() && !mayCome || !tree.has(version.ino)
+                ? Optional.empty()
+                : Optional.of(new Claim("a kept state", records, !records.isEmpty() && !state.thinned()));
+    }
+
+    private void askFiles(long store, List<Version> versions, Map<Version, List<Claim>> claims) throws FsException {
+        if (volume == null) {
+            return;
+        }
+        Map<Long, FileFacts> files = new HashMap<>();
+        volume.indexes()
+                .facts(versions.stream().map(Version::ino).distinct().toList(), false, (_, _) -> {})
+                .forEach(file -> files.put(file.ino(), file));
+        Map<Long, long[]> groups = new HashMap<>();
+        for (Version version : versions) {
+            FileFacts file = files.get(version.ino);
+            long group = Long.divideUnsigned(version.ino, GROUP);
+            if (file == null && !groups.containsKey(group)) {
+                groups.put(group, volume.group(version.ino));
+            }
+            List<ArchiveRecord> records =
+                    file == null ? List.of() : recordsOf(version, store, ArchiveRecord.valid(file));
+            // A file without a name cannot be asked, and a program may still be reading it.
+            if (file == null
+                    ? Arrays.binarySearch(groups.get(group), version.ino) >= 0
+                    : !records.isEmpty() || hasUnrecorded(file, version)) {
+                Objects.requireNonNull(claims.get(version)).add(new Claim("a file", records, !records.isEmpty()));
+            }
+        }
+    }
+
+    /** The present version may be about to get its record. Released contents are wanted even if it is lost. */
+    private static boolean hasUnrecorded(FileFacts file, Version version) {
+        VolumeFile.State state = VolumeFile.State.of(file);
+        return state.regular()
+                && state.size() > 0
+                && (state.version() == version.number
+                        || state.offline() > 0
+                                && OfflineContents.of(
+                                                        file.ino(),
+                                                        file.attribute(OfflineVersion.NAME),
+                                                        state,
+                                                        ArchiveRecord.all(file))
+                                                .version()
+                                        == version.number);
+    }
+
+    /** The records of other stores count only until a later version is archived. */
+    private static List<ArchiveRecord> recordsOf(Version version, long store, Map<ArchiveRecord, Boolean> all) {
+        return all.keySet().stream()
+                .filter(record ->
+                        record.version() == version.number && (record.store() == store || isLatest(version, all)))
+                .toList();
+    }
+
+    private static boolean isLatest(Version version, Map<ArchiveRecord, Boolean> all) {
+        return all.entrySet().stream()
+                .noneMatch(other ->
+                        !other.getValue() && Long.compareUnsigned(other.getKey().version(), version.number) > 0);
+    }
+
+    /**
+     * Returns the packs to which the states send a reader. This is all that can be asked about a pack without an index.
+     */
+    Set<String> namedPacks(ArchiveStore store) throws FsException, IOException {
+        Set<String> packs = new HashSet<>();
+        boolean _ = store.table().refresh();
+        for (CatalogState state : asked(store.id())) {
+            boolean _ = ask(state, tree -> {
+                for (long ino = tree.inodes().next(0);
+                        ino != 0;
+                        ino = ino == -1 ? 0 : tree.inodes().next(ino + 1)) {
+                    CatalogInode inode = tree.lookup.inode(ino);
+                    for (ArchiveRecord record : inode == null
+                            ? Set.<ArchiveRecord>of()
+                            : ArchiveRecord.valid(ino, inode).keySet()) {
+                        CopyLocation at =
+                                Objects.requireNonNullElse(store.table().lookUp(record.object()), record.location());
+                        if (at.isInPack()) {
+                            packs.add(at.object());
+                        }
+                    }
+                }
+                return true;
+            });
+        }
+        return packs;
+    }
+
+    /**
+     * Raises the alert for something that was about to be destroyed although it is wanted, and returns its text.
+     *
+     * @param why words that say who wants what
+     */
+    public static String alert(ArchiveStore store, String what, String why) {
+        String text = what + " was about to be destroyed, and is kept: " + why
+                + ". Run 'scoutfs archive verify --all --repair', and prune again; if this repeats, report it as a bug";
         store.damage().set(DamageNotes.DISAGREEMENT, text);
         return text;
     }
 
-    @Override
-    public void close() throws IOException {
-        records.close();
+    /** Returns the words for an {@link #alert} about a version. */
+    public static String describe(Version version, Claim claim) {
+        return claim.who + " still wants version " + Long.toUnsignedString(version.number) + " of inode "
+                + Long.toUnsignedString(version.ino) + ", which has no other sound copy in this store";
     }
 }

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ask.Answerer;
 import org.scoutfs.archive.ask.Answerer.Refusal;
@@ -23,16 +22,13 @@ import org.scoutfs.archive.past.EarlierFile.Step;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
 import org.scoutfs.archive.past.HistoryQuestions.Piece;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
-import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
@@ -48,23 +44,17 @@ import org.scoutfs.ioctl.Asker;
  * Thread-safe.
  */
 public final class HistoryAnswers {
-    /**
-     * A catalog that is less than this behind the newest counts as equally new, so that all pages of one listing come
-     * from the same catalog.
-     */
-    private static final long LAG_SECONDS = 300;
-
     /** For so long, a command that reads a state waits for the store that may have it. */
     private static final long OUTAGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final StoreSet stores;
-    private final Follows follows;
+    private final OwnStates own;
     private final PresentFiles present;
     private final HostClock clock;
     private final OpenStates open;
 
-    /** The catalogs that were asked so far, by their places. Each remembers its states. */
-    private final Map<String, Catalog> catalogs = new ConcurrentHashMap<>();
+    /** The catalogs that were asked so far, by their storages. Each remembers its states. */
+    private final Map<ObjectStorage, Catalog> catalogs = new ConcurrentHashMap<>();
 
     /** The ids of the stores that the last question found away. */
     private volatile Set<Long> away = Set.of();
@@ -72,17 +62,13 @@ public final class HistoryAnswers {
     /** The time at which a question first missed the store that went away last. */
     private volatile long awaySinceNanos;
 
-    /** Tests whether the last history of a catalog is the volume's current history. */
+    /** Selects the states of a store that describe the volume's own past, as {@link History#statesOfVolume} does. */
     @FunctionalInterface
-    interface Follows {
-        boolean test(ArchiveStore store) throws FsException, IOException;
-
-        default boolean test(Inheritance inherited) throws FsException, IOException {
-            return false;
-        }
+    interface OwnStates {
+        List<CatalogState> of(ArchiveStore store, Catalog catalog) throws FsException, IOException;
     }
 
-    private record Found(String where, Catalog catalog, CatalogState latest) {}
+    private record Found(ArchiveStore store, Catalog catalog, List<CatalogState> states) {}
 
     @FunctionalInterface
     private interface Reply {
@@ -110,27 +96,21 @@ public final class HistoryAnswers {
         T with(Catalog catalog, List<CatalogState> states) throws FsException, IOException;
     }
 
-    HistoryAnswers(StoreSet stores, Follows follows, PresentFiles present, HostClock clock) {
+    HistoryAnswers(StoreSet stores, OwnStates own, PresentFiles present, HostClock clock) {
         this.stores = stores;
-        this.follows = follows;
+        this.own = own;
         this.present = present;
         this.clock = clock;
         this.open = new OpenStates(stores.clock());
     }
 
     public static List<Answerer> of(Volume volume, StoreSet stores, Consumer<String> problems) {
-        Follows follows = new Follows() {
-            @Override
-            public boolean test(ArchiveStore store) throws FsException, IOException {
-                return Ownership.isOwner(volume, store) && History.whyBroken(volume, store) == null;
-            }
-
-            @Override
-            public boolean test(Inheritance inherited) throws FsException, IOException {
-                return History.isStillCurrent(volume, inherited.retired(), inherited.storage());
-            }
-        };
-        return new HistoryAnswers(stores, follows, PresentFiles.of(volume, problems), stores.clock()).answerers();
+        return new HistoryAnswers(
+                        stores,
+                        (store, catalog) -> History.statesOfVolume(volume, store, catalog),
+                        PresentFiles.of(volume, problems),
+                        stores.clock())
+                .answerers();
     }
 
     List<Answerer> answerers() {
@@ -143,26 +123,17 @@ public final class HistoryAnswers {
                 new Kind(Messages.BEGIN, (_, _) -> this::writeHistoryBegin));
     }
 
-    /**
-     * Returns the catalogs that have states of the current history, in the order of the stores. The catalogs that heirs
-     * keep for retired stores come last.
-     */
+    /** Returns the catalogs that have states of the volume's past, the newest first. */
     private List<Found> catalogs(List<IOException> failures) throws FsException {
-        List<Found> own = new ArrayList<>();
-        List<Found> inherited = new ArrayList<>();
+        List<Found> found = new ArrayList<>();
         Set<Long> absent = new HashSet<>();
         stores.missing().forEach(store -> absent.add(store.id()));
         stores.all().forEach(store -> absent.add(store.id()));
         for (ArchiveStore store : stores.answering()) {
             try {
-                if (follows.test(store)) {
-                    add(store.storage(), own);
-                }
-                for (Inheritance one : stores.inheritances()) {
-                    if (one.heir().id() == store.id() && follows.test(one)) {
-                        add(one.storage(), inherited);
-                    }
-                }
+                ObjectStorage storage = store.catalogStorage();
+                Catalog catalog = catalogs.computeIfAbsent(storage, _ -> Catalog.remembering(storage, clock));
+                found.add(new Found(store, catalog, own.of(store, catalog)));
                 absent.remove(store.id());
             } catch (IOException e) {
                 failures.add(failure(store.location(), e));
@@ -172,66 +143,45 @@ public final class HistoryAnswers {
             awaySinceNanos = clock.nanoTime();
         }
         away = absent;
-        return Stream.concat(own.stream(), inherited.stream()).toList();
+        found.removeIf(one -> one.states.isEmpty());
+        found.sort(Comparator.comparing((Found one) -> one.states.getLast().seq())
+                .reversed()
+                .thenComparing(one -> one.states.getFirst().seq())
+                .thenComparing(one -> one.store.storage().isRemote()));
+        return found;
     }
 
-    private void add(ObjectStorage storage, List<Found> to) throws IOException {
-        Catalog catalog = catalogs.computeIfAbsent(storage.location(), _ -> Catalog.remembering(storage, clock));
-        CatalogState latest = catalog.latest();
-        StoreHistory history = StoreHistory.read(storage);
-        if (latest != null && (history == null || latest.number() >= history.firstState())) {
-            to.add(new Found(storage.location(), catalog, latest));
-        }
-    }
-
-    private static <T> @Nullable T with(Catalog catalog, CatalogUse<T> use) throws FsException, IOException {
+    private <T> @Nullable T with(Found found, CatalogUse<T> use) throws FsException, IOException {
         try {
-            return withStates(catalog, use);
+            return use.with(found.catalog, found.states);
         } catch (DamagedObjectException e) {
             // Prune may have removed a state that the catalog still remembers.
-            catalog.forgetStates();
-            return withStates(catalog, use);
+            found.catalog.forgetStates();
+            List<CatalogState> states = own.of(found.store, found.catalog);
+            if (states.isEmpty()) {
+                throw e;
+            }
+            return use.with(found.catalog, states);
         }
-    }
-
-    private static <T> @Nullable T withStates(Catalog catalog, CatalogUse<T> use) throws FsException, IOException {
-        List<CatalogState> states = catalog.lastHistory();
-        if (states.isEmpty()) {
-            throw new DamagedObjectException("its states are gone");
-        }
-        return use.with(catalog, states);
     }
 
     private static IOException failure(String where, Exception why) {
         return new IOException("cannot read the catalog in " + where + ": " + Reason.of(why), why);
     }
 
-    private <T> @Nullable T firstResult(CatalogUse<T> use) throws FsException, IOException {
-        return firstResult(LAG_SECONDS, use);
-    }
-
     /** Tries the catalogs, newest first, and returns the first result; null if no catalog has one. */
-    private <T> @Nullable T firstResult(long lagSeconds, CatalogUse<T> use) throws FsException, IOException {
+    private <T> @Nullable T firstResult(CatalogUse<T> use) throws FsException, IOException {
         List<IOException> failures = new ArrayList<>();
-        List<Found> all = new ArrayList<>(catalogs(failures));
-        long newest = all.stream()
-                .mapToLong(found -> found.latest().unixSeconds())
-                .max()
-                .orElse(0);
-        CatalogState current = new CatalogState(Long.MAX_VALUE, 0, 0, 0);
-        all.sort(Comparator.comparing(
-                found -> newest - found.latest().unixSeconds() < lagSeconds ? current : found.latest(),
-                CatalogState.NEWEST_FIRST));
         boolean any = false;
-        for (Found found : all) {
+        for (Found found : catalogs(failures)) {
             try {
-                T result = with(found.catalog, use);
+                T result = with(found, use);
                 if (result != null) {
                     return result;
                 }
                 any = true;
             } catch (IOException | CorruptionException e) {
-                failures.add(failure(found.where, e));
+                failures.add(failure(found.store.location(), e));
             }
         }
         if (any) {
@@ -245,11 +195,11 @@ public final class HistoryAnswers {
 
     private Messages.Writing log(Asker asker, Messages.In question) throws FsException, IOException {
         AskedPath path = new AskedPath(asker, question.names());
-        int after = question.readInt();
+        long after = question.readLong();
         return answer -> log(path, after, answer);
     }
 
-    private void log(AskedPath path, int after, Messages.Out answer) throws FsException, IOException {
+    private void log(AskedPath path, long after, Messages.Out answer) throws FsException, IOException {
         List<PathHistory.Moment> moments = firstResult((catalog, states) -> {
             List<PathHistory.Moment> found =
                     new PathHistory(catalog, path, ContentsChoice::stored).page(states, after, Messages.MAX_MOMENTS);
@@ -263,51 +213,28 @@ public final class HistoryAnswers {
      * is the same for all users and paths, so it reveals nothing about any file.
      */
     private void writeHistoryBegin(Messages.Out answer) throws FsException, IOException {
-        Long seconds = firstResult((catalog, states) -> catalog.states().stream()
-                        .anyMatch(state -> state.number() < states.getFirst().number())
-                ? states.getFirst().unixSeconds()
-                : null);
+        Long seconds =
+                firstResult((catalog, states) -> catalog.states().stream().anyMatch(states.getFirst()::follows)
+                        ? states.getFirst().unixSeconds()
+                        : null);
         answer.writeLong(seconds == null ? 0 : seconds);
     }
 
-    /**
-     * Searches the newest catalog. After a retirement, the pages go on in the catalogs that reach further back. Their
-     * positions then begin with a negative number: the complement of the seq with which the searched past begins.
-     */
     private Messages.Writing deleted(Asker asker, Messages.In question) throws FsException, IOException {
         List<byte[]> names = question.names();
         long searchedIno = question.readLong();
         List<Long> positions = question.positions();
-        int marks = positions.isEmpty() || positions.getFirst() >= 0 ? 0 : 1;
-        long before = marks == 0 ? Long.MAX_VALUE : ~positions.getFirst();
         return answer -> {
-            DeletedPage found = firstResult((catalog, states) -> {
-                long first = states.getFirst().seq();
-                if (first >= before) {
-                    return null;
-                }
-                DeletedPage page = new DeletedSearch(
-                                new StateRow(catalog, states),
-                                asker,
-                                names,
-                                searchedIno,
-                                present,
-                                DeletedSearch.Limits.USUAL)
-                        .page(positions.subList(marks, positions.size()));
-                List<Long> next = new ArrayList<>(page.next());
-                if (!next.isEmpty()) {
-                    next.addAll(0, positions.subList(0, marks));
-                } else if (!stores.inheritances().isEmpty()) {
-                    next.add(~first);
-                }
-                return new DeletedPage(
-                        page.files().stream()
-                                .filter(file -> file.state().seq() < before)
-                                .toList(),
-                        next);
-            });
-            answer.deleted(found == null ? List.of() : found.files());
-            answer.positions(found == null ? List.of() : found.next());
+            DeletedPage found = Objects.requireNonNull(firstResult((catalog, states) -> new DeletedSearch(
+                            new StateRow(catalog, states),
+                            asker,
+                            names,
+                            searchedIno,
+                            present,
+                            DeletedSearch.Limits.USUAL)
+                    .page(positions)));
+            answer.deleted(found.files());
+            answer.positions(found.next());
         };
     }
 
@@ -323,7 +250,7 @@ public final class HistoryAnswers {
         boolean[] seen = {false};
         boolean[] archived = {false};
         boolean[] thinned = {false};
-        byte[] found = firstResult(0, (catalog, states) -> {
+        byte[] found = firstResult((catalog, states) -> {
             CatalogState state = new PathHistory(catalog, path, ContentsChoice::stored)
                     .last(
                             states.stream()
@@ -412,7 +339,7 @@ public final class HistoryAnswers {
     }
 
     /**
-     * Returns the answer for a state that no catalog has. Each store has states of its own, and another state could
+     * Returns the answer for a state that no catalog has. A store may lack the latest states, and another state could
      * give other contents amid a file. So the command waits for a store that is away: it repeats a question on EAGAIN.
      */
     private Refusal stateIsGone() {

@@ -61,20 +61,20 @@ public final class HistoryQuestions {
      * @return whether any state has the path
      */
     public boolean log(List<byte[]> names, Consumer<PathHistory.Moment> to) throws FsException, IOException {
-        for (int after = -1; ; ) {
+        for (long after = -1; ; ) {
             List<PathHistory.Moment> page = logAfter(names, after);
             page.forEach(to);
             if (page.size() < Messages.MAX_MOMENTS) {
                 return after >= 0 || !page.isEmpty();
             }
-            after = page.getLast().state().number();
+            after = page.getLast().state().seq();
         }
     }
 
-    private List<PathHistory.Moment> logAfter(List<byte[]> names, int state) throws FsException, IOException {
+    private List<PathHistory.Moment> logAfter(List<byte[]> names, long seq) throws FsException, IOException {
         return ask(Messages.LOG, out -> {
                     out.names(names);
-                    out.writeInt(state);
+                    out.writeLong(seq);
                 })
                 .moments();
     }

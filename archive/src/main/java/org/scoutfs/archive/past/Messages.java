@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.past.EarlierFile.Condition;
 import org.scoutfs.archive.past.EarlierFile.Step;
@@ -22,7 +23,7 @@ import org.scoutfs.error.FsException;
  * row gives a kind of question, what the question contains, and what the answer contains.
  *
  * <pre>
- * LOG      names, state number after which to resume or -1  moments
+ * LOG      names, seq after which to resume, or -1           moments
  * FIND     names, latest time                               state, a file for each name, or for the directory itself
  * LIST     state, steps, first position                     files, next position or -1
  * READ     state, steps, offset                             0 or the key of a cold object, offset, bytes
@@ -88,10 +89,11 @@ final class Messages {
             }
         }
 
-        /** Writes a state without its sequence number, which commands do not need. */
+        /** Writes a state without its history, which commands do not need. */
         void state(CatalogState state) throws IOException {
             writeLong(state.unixSeconds());
             writeInt(state.number());
+            writeLong(state.seq());
             writeLong(state.id());
         }
 
@@ -179,7 +181,7 @@ final class Messages {
         }
 
         CatalogState state() throws IOException {
-            return new CatalogState(readLong(), readInt(), 0, readLong());
+            return new CatalogState(new HistoryId(0, 0), readLong(), readInt(), readLong(), readLong());
         }
 
         List<EarlierFile> files() throws FsException, IOException {

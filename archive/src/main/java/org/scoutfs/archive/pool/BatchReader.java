@@ -14,8 +14,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.ListAhead;
 

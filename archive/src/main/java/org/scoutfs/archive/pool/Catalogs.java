@@ -7,20 +7,22 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.common.command.Advice;
@@ -31,10 +33,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
-/**
- * The catalogs of several stores, including those inherited from retired stores. A command uses the newest sound state,
- * whichever store has it.
- */
+/** Several stores' copies of the catalog. A command uses the newest sound state, whichever store has it. */
 public final class Catalogs {
 
     private static final Comparator<CatalogState> BY_TIME =
@@ -52,15 +51,9 @@ public final class Catalogs {
     private boolean requiresNewest;
     private List<byte[]> path = List.of();
 
-    /**
-     * The entries of {@code reasons} which say that a catalog begins after the requested time. They are dropped if an
-     * inherited catalog has the state.
-     */
-    private final Set<String> tooYoungReasons = new HashSet<>();
-
     private int places;
 
-    private record Named(String store, Catalog catalog, boolean inherited) {}
+    private record Named(String store, Catalog catalog) {}
 
     private record Candidate(Named named, CatalogState state) {}
 
@@ -99,22 +92,10 @@ public final class Catalogs {
         return all;
     }
 
-    /** Adds the catalog of a store, and those that it has inherited. This does not need the store's contents. */
+    /** Adds the catalog of a store. This does not need the store's contents. */
     public void add(ArchiveStore store) {
-        addOne(store.storage(), false);
-        try {
-            Inheritance.folders(store.storage()).forEach(folder -> addOne(folder, true));
-        } catch (IOException e) {
-            failed(store.location(), e);
-        }
-    }
-
-    private void addOne(ObjectStorage storage, boolean inherited) {
         places++;
-        catalogs.add(new Named(
-                Storages.withoutOptions(storage.location()),
-                new Catalog(storage, host.clock(), host.random()::nextLong),
-                inherited));
+        catalogs.add(new Named(Storages.withoutOptions(store.location()), Catalog.of(store, host)));
     }
 
     /** Notes a place that cannot be opened. */
@@ -157,6 +138,12 @@ public final class Catalogs {
         Set<Named> damaged = new LinkedHashSet<>();
         while (!left.isEmpty()) {
             left.sort(Comparator.comparing(Candidate::state, CatalogState.NEWEST_FIRST));
+            if (at == null) {
+                // Within a history, the numbers know better than the clocks which state is the latest.
+                CatalogState first = left.getFirst().state;
+                left.sort(Comparator.comparingInt(
+                        other -> other.state.history().equals(first.history()) ? -other.state.number() : 1));
+            }
             Candidate next = left.removeFirst();
             try {
                 T result = use.with(next.named.catalog, next.state);
@@ -206,9 +193,7 @@ public final class Catalogs {
     }
 
     private void reportUse(Candidate used, List<Candidate> others) {
-        if (used.named.inherited) {
-            reasons.removeAll(tooYoungReasons);
-        }
+
         if (places > 1 || !reasons.isEmpty()) {
             reasons.forEach(remarks);
             remarks.accept("used the catalog in " + used.named.store + ", as of " + time(used.state));
@@ -222,7 +207,7 @@ public final class Catalogs {
                         .formatted(time(origin), other.named.store, time(other.state), other.state.unixSeconds()));
             }
             // Do not compare the seqs if a restore has given the used state a newer time: its seq is then 0.
-            if (used.state.seq() != 0 && other.state.seq() > used.state.seq()) {
+            if (used.state.seq() != 0 && other.state.seq() > used.state.seq() && !used.state.follows(other.state)) {
                 remarks.accept(("the catalog in %s has an earlier time, %s, but has more changes. Unless the volume was"
                                 + " reset to an earlier state, a clock was wrong and that catalog is the newer one:"
                                 + " use it with --at @%d")
@@ -260,11 +245,9 @@ public final class Catalogs {
                 reasons.add("there is no catalog in '" + named.store + "': name a store whose agent keeps one");
                 return List.of();
             }
-            CatalogState state = at == null ? all.getLast() : stateAt(named, at);
+            CatalogState state = at == null ? Catalog.latest(all) : stateAt(named, at);
             if (state == null) {
-                String why = "the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME));
-                reasons.add(why);
-                tooYoungReasons.add(why);
+                reasons.add("the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME)));
                 return List.of();
             }
             remarkOnMissing(named, state, all);
@@ -290,22 +273,26 @@ public final class Catalogs {
     }
 
     /** Says so if a missing state may have been nearer to the wanted time than the chosen one. */
-    private void remarkOnMissing(Named named, CatalogState chosen, List<CatalogState> all) throws IOException {
-        BitSet missing;
+    private void remarkOnMissing(Named named, CatalogState chosen, List<CatalogState> all) {
         try {
-            missing = named.catalog.expected().missing();
+            CatalogState next = all.stream()
+                    .filter(state -> state.follows(chosen))
+                    .findFirst()
+                    .orElse(null);
+            SortedMap<HistoryId, BitSet> missing = new TreeMap<>();
+            named.catalog
+                    .missing()
+                    .forEach((history, numbers) -> numbers.stream()
+                            .mapToObj(number -> new CatalogState(history, 0, number, 0, 0))
+                            .filter(state -> state.follows(chosen) && (next == null || next.follows(state)))
+                            .forEach(state -> missing.computeIfAbsent(history, _ -> new BitSet())
+                                    .set(state.number())));
+            if (!missing.isEmpty()) {
+                reasons.add(ExpectedStates.describe(missing, named.store));
+            }
         } catch (IOException e) {
             // A restore does not depend on these notes.
             reasons.add("it is not known whether states are missing in " + named.store + ": " + Reason.of(e));
-            return;
-        }
-        missing.clear(0, chosen.number());
-        all.stream()
-                .filter(state -> state.number() > chosen.number())
-                .findFirst()
-                .ifPresent(next -> missing.clear(next.number(), Integer.MAX_VALUE));
-        if (!missing.isEmpty()) {
-            reasons.add(named.catalog.expected().describe(missing));
         }
     }
 

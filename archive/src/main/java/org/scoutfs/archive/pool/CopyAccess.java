@@ -43,6 +43,19 @@ public interface CopyAccess {
         }
     };
 
+    /** The access for a check of the copy at exactly its location. It neither asks the table, nor orders a restore. */
+    CopyAccess EXACT = new CopyAccess() {
+        @Override
+        public StoredObject open(Copy copy) throws IOException {
+            return copy.store().openAt(copy.location(), copy.store().layout()::open);
+        }
+
+        @Override
+        public void orderRestore(Copy copy, ColdObjectException cold) {
+            // The caller compares a cold copy with its checksum.
+        }
+    };
+
     /** The access for contents that no file of the volume refers to, such as those of a deleted file. */
     CopyAccess EARLIER = new CopyAccess() {
         @Override

@@ -2,6 +2,7 @@ package org.scoutfs.archive.pool;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ public final class KeepPast {
     // These lines of the settings are no Setting, because nobody sets them.
     private static final String CONFIRMED_AT = "keep-past-confirmed-at";
     private static final String CONFIRMED = "keep-past-confirmed";
+    private static final String HORIZON = "horizon.";
 
     private KeepPast() {}
 
@@ -36,13 +38,7 @@ public final class KeepPast {
         Map<String, String> lines = new HashMap<>(settings.unknown().lines());
         lines.put(CONFIRMED_AT, Long.toString(seconds));
         lines.put(CONFIRMED, Long.toString(settings.value(Setting.KEEP_PAST)));
-        return new ArchiveSettings(
-                settings.stores(),
-                settings.values(),
-                seconds,
-                settings.wantedStores(),
-                settings.minCopies(),
-                new ArchiveSettings.Unknown(lines, settings.unknown().words()));
+        return with(settings, lines, seconds);
     }
 
     /** Returns whether keep-past is below a day and nobody has confirmed that, so that prune refuses to run. */
@@ -85,6 +81,12 @@ public final class KeepPast {
                     new Advice("set the time that you mean, as with 'scoutfs archive settings --keep-past 90d', or"
                             + " confirm this one with '--keep-past " + seconds + "s --force'"));
         }
+        return longest(ofVolume, stores);
+    }
+
+    /** Returns the longest keep-past that holds in the volume or in a store. */
+    public static long longest(ArchiveSettings ofVolume, List<ArchiveStore> stores) throws IOException {
+        long seconds = ofVolume.value(Setting.KEEP_PAST);
         for (ArchiveStore store : stores) {
             ArchiveSettings ofStore = ArchiveSettings.read(store);
             if (outlasts(ofStore, ofVolume)) {
@@ -98,5 +100,33 @@ public final class KeepPast {
     private static long line(ArchiveSettings settings, String name) {
         String text = settings.unknown().lines().getOrDefault(name, "");
         return text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
+    }
+
+    /** Returns the Unix time up to which a store has given up the past; 0 if it has not. */
+    public static long horizon(ArchiveSettings settings, long store) {
+        return Math.max(0, line(settings, HORIZON + HexFormat.of().toHexDigits(store)));
+    }
+
+    /** Returns the settings in which a store has given up its past, and all that it has inherited, up to a time. */
+    public static ArchiveSettings withHorizon(ArchiveSettings settings, long store, long seconds) {
+        Map<String, String> lines = new HashMap<>(settings.unknown().lines());
+        for (KnownStore known : settings.stores()) {
+            if (known.id() == store || settings.isRetiredInto(known.id(), store)) {
+                lines.put(
+                        HORIZON + HexFormat.of().toHexDigits(known.id()),
+                        Long.toString(Math.max(seconds, horizon(settings, known.id()))));
+            }
+        }
+        return with(settings, lines, settings.changedSeconds());
+    }
+
+    private static ArchiveSettings with(ArchiveSettings settings, Map<String, String> lines, long changedSeconds) {
+        return new ArchiveSettings(
+                settings.stores(),
+                settings.values(),
+                changedSeconds,
+                settings.wantedStores(),
+                settings.minCopies(),
+                new ArchiveSettings.Unknown(lines, settings.unknown().words()));
     }
 }

@@ -17,12 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.BatchReader.Item;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ObjectBytes;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.Table;
 
 /**
  * Lets the {@link CopyReader}s of small files that are neighbours in a pack share one request. With it, staging small
@@ -182,7 +183,7 @@ public final class Neighbours {
             List<CopyLocation> request = unasked.remove(copy.location());
             if (request != null && request.size() > 1) {
                 request.forEach(unasked::remove);
-                fetch(copy.store(), request);
+                fetch(copy.store(), request, access);
             }
         }
         StoredObject object = sound.get(copy);
@@ -207,13 +208,14 @@ public final class Neighbours {
     }
 
     /** Reads copies from where they are now. It throws only if the store is down. */
-    private void fetch(ArchiveStore store, List<CopyLocation> locations) throws IOException {
+    private void fetch(ArchiveStore store, List<CopyLocation> locations, CopyAccess access) throws IOException {
         try {
-            store.moved().follow(locations, together -> {
+            Table.Attempt attempt = together -> {
                 Map<CopyLocation, Copy> named = new LinkedHashMap<>();
                 together.forEach(one -> named.put(one.now(), new Copy(store, one.named())));
-                return fetchFromPack(store, named);
-            });
+                return fetchFromPack(store, named) || access.equals(CopyAccess.EXACT);
+            };
+            List<Table.Located> _ = store.table().follow(locations, attempt);
         } catch (ObjectException e) {
             // An encrypted pack also fails for damage in a gap, so the copies may be sound.
         } catch (IOException e) {
@@ -223,9 +225,7 @@ public final class Neighbours {
                 .map(location -> new Copy(store, location))
                 .filter(copy -> !isKnown(copy))
                 .toList();
-        if (suspect.addAll(lacking)) {
-            store.moved().dropCache();
-        }
+        suspect.addAll(lacking);
     }
 
     /**
@@ -255,7 +255,7 @@ public final class Neighbours {
     }
 
     private void verify(Copy copy, Fetched bytes) throws IOException {
-        try (StoredObject object = copy.store().open(copy.location(), _ -> bytes)) {
+        try (StoredObject object = copy.store().openAt(copy.location(), _ -> bytes)) {
             if (object.loadIfOnePart()) {
                 sound.put(copy, object);
             }

@@ -2,8 +2,8 @@ package org.scoutfs.archive.pool;
 
 import java.io.IOException;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.store.DamagedObjectException;
 
 /** What a {@link BatchReader} gives for one item: its contents, or the reason why no copy has supplied them. */
 public sealed interface Read extends AutoCloseable permits CopyReader, Read.Failed {

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.pool;
 
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.scoutfs.common.value.TimeSpan;
 
 /** A numeric archive setting that the volume keeps. */
@@ -20,7 +21,15 @@ public enum Setting {
     /** The number of seconds that writers wait for space while no room is being made. With 0, they do not wait. */
     SPACE_WAIT(60),
     /** The number of lasting copies that a file needs before it is released. */
-    MIN_COPIES(2);
+    MIN_COPIES(2),
+    /** The bytes that the daily verification reads from each store in a directory. */
+    VERIFY_BUDGET(100L << 30),
+    /** The same for each bucket, where reading may be billed. */
+    BUCKET_BUDGET(1L << 30),
+    /** The least number of seconds between the starts of two rounds of verification. */
+    VERIFY_EVERY(TimeUnit.DAYS.toSeconds(30)),
+    /** The number of seconds after which a copy that was not verified is reported. */
+    VERIFY_MAX_AGE(TimeUnit.DAYS.toSeconds(365));
 
     private final long unset;
 

@@ -8,10 +8,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,12 +19,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.Table;
 import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Advice;
@@ -51,7 +54,6 @@ public final class StoreSet implements AutoCloseable {
     private volatile ArchiveSettings settings;
     private final Host host;
     private final Map<Long, StoreHealth> health = new HashMap<>();
-    private final Map<Long, Inheritance> inherited = new LinkedHashMap<>();
     private final Map<Long, FailureDomain> closedDomains = new ConcurrentHashMap<>();
 
     /**
@@ -112,12 +114,6 @@ public final class StoreSet implements AutoCloseable {
         this.host = host;
         stores.forEach(store -> health.put(store.id(), new StoreHealth(store, host, stores.size() == 1)));
         apply(settings);
-        for (KnownStore retired : settings.stores()) {
-            ArchiveStore heir = store(retired.heir());
-            if (heir != null && store(retired.id()) == null) {
-                inherited.put(retired.id(), new Inheritance(heir, retired.id()));
-            }
-        }
     }
 
     /**
@@ -303,9 +299,29 @@ public final class StoreSet implements AutoCloseable {
         return unusable;
     }
 
-    /** Returns all that the open stores have inherited from retired stores. */
-    public List<Inheritance> inheritances() {
-        return List.copyOf(inherited.values());
+    /**
+     * Returns the records by which the open stores have the contents of a record: that record if its store is open, and
+     * else one for each store whose table has them, as the heir of a retired store does.
+     */
+    public List<ArchiveRecord> holders(ArchiveRecord record) throws IOException {
+        if (store(record.store()) != null) {
+            return List.of(record);
+        }
+        List<ArchiveRecord> found = new ArrayList<>();
+        for (ArchiveStore other : stores) {
+            IOException down = whyDown(other);
+            if (down != null && settings.isRetiredInto(record.store(), other.id())) {
+                throw new IOException(Reason.of(down), down);
+            }
+            CopyLocation row = down != null || other.layout().needsDrives()
+                    ? null
+                    : call(other, () -> Optional.ofNullable(other.table().find(record.object(), host.clock())))
+                            .orElse(null);
+            if (row != null && !Table.GIVEN_UP.equals(row.in())) {
+                found.add(record.copiedTo(other, row, record.archivedSeconds()));
+            }
+        }
+        return found;
     }
 
     StoreHealth health(ArchiveStore store) {

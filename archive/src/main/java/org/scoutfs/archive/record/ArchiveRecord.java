@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
@@ -169,21 +169,43 @@ public record ArchiveRecord(
      * copy.
      */
     public static Map<ArchiveRecord, Boolean> all(long ino, CatalogInode inode) {
-        return all(ino, inode, _ -> true);
-    }
-
-    /** Returns those of {@link #all(long, CatalogInode)} that belong to some stores. The others are not parsed. */
-    public static Map<ArchiveRecord, Boolean> all(long ino, CatalogInode inode, LongPredicate stores) {
         Map<ArchiveRecord, Boolean> records = new LinkedHashMap<>();
         for (CatalogInode.Xattr xattr : inode.xattrs()) {
-            String name = NameText.decode(xattr.name());
-            boolean interim = name.endsWith(INTERIM);
-            String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
-            // A pass over a catalog sees each record once, so it bypasses the cache.
-            ArchiveRecord record =
-                    isRecordName(plain) ? RecordWords.parse(NameText.decode(xattr.value()), stores) : null;
-            if (record != null && record.object().ino() == ino) {
-                records.merge(record, interim, Boolean::logicalAnd);
+            add(ino, NameText.decode(xattr.name()), () -> NameText.decode(xattr.value()), records);
+        }
+        return records;
+    }
+
+    private static void add(long ino, String name, Supplier<String> value, Map<ArchiveRecord, Boolean> to) {
+        boolean interim = name.endsWith(INTERIM);
+        String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
+        // A pass over a catalog sees each record once, so it bypasses the cache.
+        ArchiveRecord record = isRecordName(plain) ? RecordWords.parse(value.get()) : null;
+        if (record != null && record.object().ino() == ino) {
+            to.merge(record, interim, Boolean::logicalAnd);
+        }
+    }
+
+    /** Returns {@link #all(long, CatalogInode)} without the interim copies that a record of their store supersedes. */
+    public static Map<ArchiveRecord, Boolean> valid(long ino, CatalogInode inode) {
+        return withoutSuperseded(all(ino, inode));
+    }
+
+    /** Returns the records and interim copies of a file, like {@link #valid(long, CatalogInode)}. */
+    public static Map<ArchiveRecord, Boolean> valid(FileFacts file) {
+        Map<ArchiveRecord, Boolean> records = new LinkedHashMap<>();
+        file.attributes().forEach((name, value) -> add(file.ino(), name, () -> value, records));
+        return withoutSuperseded(records);
+    }
+
+    private static Map<ArchiveRecord, Boolean> withoutSuperseded(Map<ArchiveRecord, Boolean> records) {
+        for (ArchiveRecord record :
+                records.containsValue(true) ? List.copyOf(records.keySet()) : List.<ArchiveRecord>of()) {
+            if (Boolean.FALSE.equals(records.get(record))) {
+                records.entrySet()
+                        .removeIf(other -> other.getValue()
+                                && other.getKey().store == record.store
+                                && later(other.getKey(), record) == null);
             }
         }
         return records;

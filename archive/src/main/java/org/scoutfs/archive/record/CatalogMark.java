@@ -1,41 +1,154 @@
 package org.scoutfs.archive.record;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
-import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
 
 /**
- * The volume's mark that a store has had a catalog. It shows the loss of a catalog together with its notes of which
- * states to expect.
+ * The volume's mark of its catalog. It tells the agents which store is written and which state to copy, and it shows
+ * the loss of the latest states together with their notes.
+ *
+ * @param history the history to which the volume's next state belongs
+ * @param repair the volume's mark of its last repair when that history began
+ * @param writer the id of the store into which the states are written; 0 if any agent may begin to write
+ * @param beat grows while the writer works on a state that takes long
+ * @param state the last state that was published in that history; null if there is none yet
  */
-public final class CatalogMark {
-    private CatalogMark() {}
+public record CatalogMark(
+        HistoryId history,
+        String repair,
+        long writer,
+        long beat,
+        @Nullable CatalogState state) {
+    private static final String NAME = CatalogKeeper.ROOT_MARKS + "catalog";
+    private static final Pattern TEXT =
+            Pattern.compile("(\\p{XDigit}{16}-\\p{XDigit}{16}) (\\S+) (\\p{XDigit}{16}) (\\d{1,18}) (\\S+)");
 
-    private static String name(ArchiveStore store) {
-        return CatalogKeeper.ROOT_MARKS + "catalog." + HexFormat.of().toHexDigits(store.id());
+    /** Returns null if no agent has begun a catalog for this volume. */
+    public static @Nullable CatalogMark read(Volume volume) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            return parse(root.record(NAME));
+        }
     }
 
-    public static void set(Volume volume, ArchiveStore store) throws FsException {
+    private static @Nullable CatalogMark parse(@Nullable String text) {
+        Matcher m = TEXT.matcher(Objects.requireNonNullElse(text, ""));
+        return m.matches()
+                ? new CatalogMark(
+                        HistoryId.parse(m.group(1)),
+                        m.group(2),
+                        HexFormat.fromHexDigitsToLong(m.group(3)),
+                        Long.parseLong(m.group(4)),
+                        CatalogState.parse(m.group(5)))
+                : null;
+    }
+
+    private String text() {
+        return String.join(
+                " ",
+                history.toString(),
+                repair,
+                HexFormat.of().toHexDigits(writer),
+                Long.toString(beat),
+                state == null ? "-" : state.name());
+    }
+
+    /** Returns the number of the {@link #state}, or -1. */
+    public int number() {
+        return state == null ? -1 : state.number();
+    }
+
+    /** Returns whether the mark names a state that was published after another one, or after none. */
+    public boolean isAfter(@Nullable CatalogState other) {
+        return state != null && (other == null || state.follows(other));
+    }
+
+    private static CatalogMark change(Volume volume, Function<@Nullable CatalogMark, CatalogMark> change)
+            throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            if (root.record(name(store)) == null) {
-                root.setRecord(name(store), "yes");
+            while (true) {
+                String text = root.record(NAME);
+                CatalogMark next = change.apply(parse(text));
+                if (next.text().equals(text)
+                        || root.replaceRecord(new RecordChange(Volume.ROOT, NAME, text, next.text()))) {
+                    return next;
+                }
             }
         }
     }
 
-    /** Returns whether a store has had a catalog, and has no trace of it left. */
-    public static boolean hasVanished(Volume volume, ArchiveStore store) throws FsException, IOException {
-        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            if (root.record(name(store)) == null || !new ExpectedStates(store.storage()).isBlank()) {
-                return false;
-            }
+    /**
+     * Makes a store the writer, or none, unless the mark has changed since it was read. Returns the mark as it is then.
+     */
+    public CatalogMark withWriter(Volume volume, long store) throws FsException {
+        return change(
+                volume,
+                now -> now == null || equals(now) ? new CatalogMark(history, repair, store, beat + 1, state) : now);
+    }
+
+    /** Notes that a store has published a state, unless another one is further. */
+    public void published(Volume volume, long store, CatalogState latest) throws FsException {
+        CatalogMark _ = change(
+                volume,
+                now -> now == null || now.history.equals(latest.history()) && now.number() < latest.number()
+                        ? new CatalogMark(latest.history(), repair, store, 0, latest)
+                        : now);
+    }
+
+    /**
+     * Begins a new history if the volume has none, was repaired, or has lost changes that a store has seen. Call it
+     * before the store gets a new token, and before its states are copied.
+     */
+    public static CatalogMark follow(Volume volume, ArchiveStore store, Host host) throws FsException, IOException {
+        String repair = History.repair(volume);
+        CatalogMark mark = read(volume);
+        boolean goesOn = mark != null && mark.repair.equals(repair);
+        if (mark != null && goesOn && History.whyBroken(volume, store) == null) {
+            return mark;
         }
-        store.checkPresent();
-        return true;
+        Catalog catalog = Catalog.of(store, host);
+        CatalogState last = catalog.latest();
+        if (mark != null
+                && goesOn
+                && (last == null || last.equals(mark.state) || last.history().compareTo(mark.history) < 0)) {
+            return mark;
+        }
+        if (mark != null
+                && goesOn
+                && last != null
+                && mark.isAfter(last)
+                && last.seq() <= Objects.requireNonNull(mark.state).seq()) {
+            // The store has gone back, unless the volume did so while the store was away. No state may build on its
+            // own.
+            catalog.requestRebuild();
+            return mark;
+        }
+        HistoryId next = HistoryId.after(
+                Stream.concat(
+                                Stream.ofNullable(mark).map(CatalogMark::history),
+                                Stream.ofNullable(last).map(CatalogState::history))
+                        .max(Comparator.naturalOrder())
+                        .orElse(null),
+                host);
+        CatalogMark begun = new CatalogMark(next, repair, 0, 0, null);
+        CatalogMark result =
+                change(volume, now -> now == null || mark != null && now.history.equals(mark.history) ? begun : now);
+        return result.equals(begun) ? result : follow(volume, store, host);
     }
 }

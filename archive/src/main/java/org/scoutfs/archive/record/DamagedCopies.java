@@ -5,9 +5,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -97,18 +97,13 @@ public final class DamagedCopies {
         return note == null || stillApplies(volume, store, note) ? null : note;
     }
 
-    /**
-     * Removes the mark after a file's copy was found sound or was replaced, but keeps the note for the earlier states.
-     *
-     * @return whether there is a note
-     */
-    public static boolean keepForStates(Volume volume, ArchiveStore store, long ino) throws IOException {
+    /** Removes the mark after a file's copy was found sound, but keeps the note for the earlier states. */
+    public static void keepForStates(Volume volume, ArchiveStore store, long ino) throws IOException {
         DamageNotes.Note note = store.damage().get(ino);
         if (note != null && stillApplies(volume, store, note)) {
             store.damage().replace(new DamageNotes.Note(ino, NO_PLACE, note.text()));
         }
         mark(volume, store, ino, null);
-        return note != null;
     }
 
     /** Removes the note and the mark, after the copy was found sound or was replaced. */

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.RewriteLimit;
 import org.scoutfs.archive.store.StoreHistory;
@@ -58,7 +60,6 @@ public final class History {
      */
     private static final int KEPT_TOKENS = 4;
 
-    private static final int KEPT_BEGINS = 1000;
     /** It is longer than the usual time between two states, each of which renews the token too. */
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(90);
 
@@ -152,27 +153,51 @@ public final class History {
         return follows ? null : "the volume went back to a snapshot, or was restored";
     }
 
-    /** Whether the last history in the control data of a retired store is still the volume's current history. */
-    public static boolean isStillCurrent(Volume volume, long retired, ObjectStorage control)
+    /**
+     * Returns those of a store's states in which the inode numbers mean what they mean in the volume, oldest first.
+     * Before the states of the volume's history come those that the store and its retired forerunners have written for
+     * themselves, if the volume has not gone back since.
+     */
+    public static List<CatalogState> statesOfVolume(Volume volume, ArchiveStore store, Catalog catalog)
             throws FsException, IOException {
-        StoreHistory stored = StoreHistory.read(control);
-        return stored != null
-                && stored.repair().equals(repair(volume))
-                && rootAttribute(volume, TOKENS + HexFormat.of().toHexDigits(retired)) != null;
-    }
-
-    /** Whether the control data of a retired store lacks the history that the volume has shared with it. */
-    public static boolean isLost(Volume volume, long retired, ObjectStorage control) throws FsException, IOException {
-        StoreHistory stored = StoreHistory.read(control);
-        return stored == null
-                ? rootAttribute(volume, TOKENS + HexFormat.of().toHexDigits(retired)) != null
-                : stored.equals(StoreHistory.DAMAGED);
-    }
-
-    /** Replaces the lost history of a retired store with one that begins with its last state. */
-    public static void beginWith(Volume volume, ObjectStorage control, CatalogState last)
-            throws FsException, IOException {
-        new StoreHistory("lost", repair(volume), List.of(last.number()), StorePosition.START).write(control);
+        CatalogMark mark = CatalogMark.read(volume);
+        StoreHistory stored = StoreHistory.read(store.storage());
+        if (!Ownership.isOwner(volume, store)
+                || whyBroken(volume, store, stored) != null && whyBroken(volume, store) != null) {
+            return List.of();
+        }
+        Map<Long, List<CatalogState>> former = new TreeMap<>();
+        List<CatalogState> row = new ArrayList<>();
+        for (List<CatalogState> states : catalog.histories()) {
+            HistoryId history = states.getFirst().history();
+            if (history.store() != 0) {
+                former.put(history.store(), states);
+            } else if (mark != null && history.equals(mark.history())) {
+                row.addAll(states);
+            }
+        }
+        List<CatalogState> own = former.get(store.id());
+        if (own == null || stored != null && own.getLast().number() < stored.firstState()) {
+            return row;
+        }
+        row.addAll(0, own);
+        boolean isFirst = own.getFirst().history().number() == 0;
+        for (List<CatalogState> other : former.values()) {
+            CatalogState last = other.getLast();
+            long firstSeq = row.getFirst().seq();
+            if ((isFirst || last.unixSeconds() >= own.getFirst().unixSeconds())
+                    && rootAttribute(
+                                    volume,
+                                    TOKENS
+                                            + HexFormat.of()
+                                                    .toHexDigits(last.history().store()))
+                            != null) {
+                row.addAll(
+                        0,
+                        other.stream().filter(state -> state.seq() < firstSeq).toList());
+            }
+        }
+        return row;
     }
 
     /**
@@ -205,7 +230,7 @@ public final class History {
         return text == null ? List.of() : List.of(text.split(" ", -1));
     }
 
-    private static String repair(Volume volume) throws FsException {
+    static String repair(Volume volume) throws FsException {
         String text = rootAttribute(volume, RepairMark.NAME);
         return text == null ? "none" : "=" + text.replaceAll("\\W", "_");
     }
@@ -228,13 +253,12 @@ public final class History {
             unsaved = null;
             store.checkOwner();
             String tokens = rootAttribute(volume, attribute(store));
+            store.raiseVersion();
             StoreHistory stored = StoreHistory.read(store.storage());
             String broken = whyBroken(volume, store, stored);
-            List<Integer> begins = new ArrayList<>(stored == null ? List.of() : stored.begins());
-            if (broken != null) {
-                CatalogState latest = new Catalog(store.storage(), host.clock()).latest();
-                begins.add(latest == null ? 0 : latest.number() + 1);
-            }
+            CatalogMark _ = CatalogMark.follow(volume, store, host);
+            List<Integer> begins =
+                    broken != null ? StoreHistory.nextBegins(stored) : stored == null ? List.of() : stored.begins();
             StorePosition from = broken != null
                     ? StorePosition.START
                     : stored == null ? store.position() : wentBack ? position : resumed(store, stored);
@@ -245,12 +269,7 @@ public final class History {
             // in a snapshot refer to.
             long checksSeq = broken != null ? volume.stableSeq() : stored == null ? 0 : stored.checksSeq();
             position = from;
-            write(
-                    tokens,
-                    broken == null && stored != null ? stored.token() : null,
-                    repair(volume),
-                    begins.subList(Math.max(0, begins.size() - KEPT_BEGINS), begins.size()),
-                    checksSeq);
+            write(tokens, broken == null && stored != null ? stored.token() : null, repair(volume), begins, checksSeq);
             if (!from.equals(store.position())) {
                 store.savePosition(from);
             }
@@ -335,11 +354,6 @@ public final class History {
                     + ", as happens after an outage; it checks the store before it archives again");
         }
         return present;
-    }
-
-    /** Returns the number of the first state of the current history. Lower numbers belong to earlier histories. */
-    public int firstState() throws IOException {
-        return requireConfirmed().firstState();
     }
 
     /**

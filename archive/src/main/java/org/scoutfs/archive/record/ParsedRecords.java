@@ -22,7 +22,7 @@ final class ParsedRecords {
         int slot = Math.floorMod(text.hashCode(), SLOTS);
         Parsed known = RECENT.get(slot);
         if (known == null || !known.text.equals(text)) {
-            known = new Parsed(text, RecordWords.parse(text, _ -> true));
+            known = new Parsed(text, RecordWords.parse(text));
             RECENT.set(slot, known);
         }
         return known.record;

@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ListedCopies;
 import org.scoutfs.archive.threads.Tasks;
 import org.scoutfs.archive.volume.ChangeIndex;
@@ -179,7 +179,7 @@ public final class RecordCheck {
 
     private @Nullable DamagedObjectException damageOf(ArchiveRecord record) throws IOException {
         try {
-            if (listed.find(record.location()) == ListedCopies.Found.UNKNOWN) {
+            if (!listed.has(record.location())) {
                 ObjectStorage.Info _ = store.inspect(record.location());
             }
         } catch (DamagedObjectException e) {

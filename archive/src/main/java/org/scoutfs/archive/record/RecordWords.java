@@ -3,7 +3,6 @@ package org.scoutfs.archive.record;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
@@ -22,10 +21,10 @@ final class RecordWords {
         }
     }
 
-    /** Returns null if the text has an unknown form, or belongs to none of the given stores. */
-    static @Nullable ArchiveRecord parse(String text, LongPredicate stores) {
+    /** Returns null if the text has an unknown form. */
+    static @Nullable ArchiveRecord parse(String text) {
         try {
-            return new RecordWords(text).toRecord(stores);
+            return new RecordWords(text).toRecord();
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -35,9 +34,9 @@ final class RecordWords {
         return values.getOrDefault(key, "");
     }
 
-    private @Nullable ArchiveRecord toRecord(LongPredicate stores) {
+    private @Nullable ArchiveRecord toRecord() {
         long id = HexFormat.fromHexDigitsToLong(value("store"));
-        ObjectName name = stores.test(id) && value("v").equals("1") ? ObjectName.parse(value("object")) : null;
+        ObjectName name = value("v").equals("1") ? ObjectName.parse(value("object")) : null;
         String[] mtime = value("mtime").split("\\.", -1);
         if (name == null || mtime.length < 2) {
             return null;

@@ -30,11 +30,11 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.FileComparison;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.StagedParts;
 import org.scoutfs.archive.store.StoredObject;
@@ -359,7 +359,7 @@ final class CopyCheck {
                         + " was found damaged: 'scoutfs archive verify --repair' replaces it");
             }
             // Only a verification removes the note, after it has checked the copies that earlier states need.
-            boolean _ = DamagedCopies.keepForStates(volume, store, one.file.ino());
+            DamagedCopies.keepForStates(volume, store, one.file.ino());
         }
         // The online parts of a partly offline file need no comparison, because they were staged from this copy.
         VolumeFile.Range differs = one.file.state().offline() == 0 && compared.add(one.record.object())

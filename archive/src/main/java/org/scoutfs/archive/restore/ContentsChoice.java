@@ -8,11 +8,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.PathHistory.Stored;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.ColdObjectException;
@@ -132,8 +131,7 @@ public final class ContentsChoice {
      */
     Choice inspect(long ino, CatalogInode inode) throws IOException {
         List<Copy> copies = copies(ino, inode);
-        // The stores are also asked if some store has no copy: the restored state may be that store's, and another
-        // store's prune keeps nothing for it.
+        // The stores are also asked if some store has no copy, since no second copy then makes up for a lost one.
         boolean matters = copies.size() < stores.all().size()
                 || copies.stream().anyMatch(copy -> copy.interim || !copy.hasContentsOf(copies.getFirst()));
         for (Copy copy : copies) {
@@ -158,9 +156,7 @@ public final class ContentsChoice {
             if (note != null && note.place().equals(copy.record.location().toString())) {
                 return true;
             }
-            if (asks
-                    && listed.computeIfAbsent(store, ListedCopies::new).find(copy.record.location())
-                            == ListedCopies.Found.UNKNOWN) {
+            if (asks && !listed.computeIfAbsent(store, ListedCopies::new).has(copy.record.location())) {
                 store.inspect(copy.record.location());
             }
             return false;
@@ -276,9 +272,7 @@ public final class ContentsChoice {
                 copies.add(new Copy(store, interim, true));
             }
         }
-        for (Inheritance inherited : stores.inheritances()) {
-            addInherited(inherited, ino, inode, copies);
-        }
+        addInherited(ino, inode, copies);
         copies.removeIf(copy -> !canBelongTo(copy.record, inode.item()));
         copies.sort(ORDER);
         return copies;
@@ -295,25 +289,24 @@ public final class ContentsChoice {
     }
 
     /**
-     * Adds the copies that an heir has from a retired store. Each replaces the heir's own copy of that data version,
-     * which prune may have removed.
+     * Adds the copies that the stores have of contents whose record is of a store that is not in use. Such a copy
+     * replaces the store's own one of that data version if prune has removed that.
      */
-    private void addInherited(Inheritance inherited, long ino, CatalogInode inode, List<Copy> copies)
-            throws IOException {
-        for (Map.Entry<ArchiveRecord, Boolean> retired :
-                inherited.recordsIn(ino, inode).entrySet()) {
-            ArchiveRecord found = inherited.find(retired.getKey());
-            if (found != null) {
-                Copy copy = new Copy(inherited.heir(), found, retired.getValue());
-                Predicate<Copy> own = other -> other.store.id() == found.store() && other.hasContentsOf(copy);
-                // The list may outlast its copy, once the inherited states have expired.
-                boolean differs = copies.stream()
-                        .filter(own)
-                        .anyMatch(other -> !other.record.location().equals(found.location()));
-                if (!differs || !isUnreadable(ino, copy, true)) {
-                    copies.removeIf(own);
-                    copies.add(copy);
-                }
+    private void addInherited(long ino, CatalogInode inode, List<Copy> copies) throws IOException {
+        for (Map.Entry<ArchiveRecord, Boolean> other :
+                ArchiveRecord.valid(ino, inode).entrySet()) {
+            ArchiveRecord record = other.getKey();
+            if (stores.store(record.store()) != null
+                    || copies.stream()
+                            .anyMatch(own -> !own.interim
+                                    && (Long.compareUnsigned(own.record.version(), record.version()) > 0
+                                            || isAlike(own.record, record) && !isUnreadable(ino, own, true)))) {
+                continue;
+            }
+            for (ArchiveRecord found : stores.holders(record)) {
+                Copy copy = new Copy(Objects.requireNonNull(stores.store(found.store())), found, other.getValue());
+                copies.removeIf(own -> own.store.id() == found.store() && own.hasContentsOf(copy));
+                copies.add(copy);
             }
         }
     }

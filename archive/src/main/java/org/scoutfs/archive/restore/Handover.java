@@ -1,12 +1,12 @@
 package org.scoutfs.archive.restore;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
@@ -33,33 +33,39 @@ public final class Handover {
 
     /**
      * Gives a store to a restored volume. The restored state becomes the store's latest state, because the volume may
-     * be lost again before its agent has written one. If that state came from another store, this store's state of the
-     * same time is used.
+     * be lost again before its agent has written one.
+     *
+     * @param history the same for all stores, and later than all their histories
+     * @param all the catalogs of the stores that the restore has used
      */
-    public static void giveToRestored(Host host, ArchiveStore store, CatalogState state, long fsid) throws IOException {
-        Catalog catalog = new Catalog(store.storage(), host.clock(), host.random()::nextLong);
-        CatalogState same = catalog.states().contains(state) ? state : catalog.at(state.unixSeconds());
-        CatalogState begin = same == null ? catalog.latest() : same;
-        // This store may have missed the latest states. Its state then keeps its old time, so that a later restore sees
-        // that another store's is newer.
-        boolean mayLag = !state.equals(begin);
-        endHistory(store, catalog);
+    public static void giveToRestored(
+            Host host, ArchiveStore store, CatalogState state, HistoryId history, List<Catalog> all, long fsid)
+            throws IOException {
+        endHistory(store);
+        Catalog catalog = Catalog.of(store, host);
         try {
-            if (begin != null && mayLag) {
-                catalog.republishWithItsTime(begin);
-            } else if (begin != null) {
-                catalog.republish(begin);
+            CatalogCopier copier = new CatalogCopier(catalog);
+            for (Catalog other : all) {
+                CatalogState renewed = other.latest();
+                if (renewed != null && renewed.history().equals(history)) {
+                    copier.copyLatest(renewed, all);
+                    return;
+                }
             }
-        } catch (ObjectException e) {
-            // This store's catalog is damaged, but the store is handed over anyway. The first agent will write a
-            // complete state.
+            if (!catalog.has(state)) {
+                copier.copyLatest(state, all);
+            }
+            catalog.republish(state, history, 0, host.clock().wallTime().seconds());
+        } catch (IOException e) {
+            // The store is handed over anyway. The first agent writes a complete state.
+        } finally {
+            store.giveTo(fsid);
         }
-        store.giveTo(fsid);
     }
 
     /** Gives a store to a volume that {@link #mayAdopt} it. */
-    public static void giveToMounted(Host host, ArchiveStore store, Volume volume) throws IOException {
-        endHistory(store, new Catalog(store.storage(), host.clock(), host.random()::nextLong));
+    public static void giveToMounted(ArchiveStore store, Volume volume) throws IOException {
+        endHistory(store);
         store.giveTo(volume.fsid());
     }
 
@@ -83,12 +89,11 @@ public final class Handover {
         return store.fsid() == Ownership.NO_VOLUME && store.allowsReader(volume.fsid());
     }
 
-    private static void endHistory(ArchiveStore store, Catalog catalog) throws IOException {
+    private static void endHistory(ArchiveStore store) throws IOException {
         store.checkOwner();
-        StoreHistory history = StoreHistory.read(store.storage());
-        List<Integer> begins = new ArrayList<>(history == null ? List.of() : history.begins());
-        CatalogState latest = catalog.latest();
-        begins.add(latest == null ? 0 : latest.number() + 1);
-        new StoreHistory(TOKEN, "none", begins, StorePosition.START).write(store.storage());
+        store.raiseVersion();
+        new StoreHistory(
+                        TOKEN, "none", StoreHistory.nextBegins(StoreHistory.read(store.storage())), StorePosition.START)
+                .write(store.storage());
     }
 }

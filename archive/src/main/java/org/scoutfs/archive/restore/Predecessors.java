@@ -144,11 +144,14 @@ final class Predecessors {
      * {@linkplain Catalog#republish published it again}, its original.
      */
     private CatalogState origin(List<List<CatalogState>> histories) {
-        return state.seq() != 0
+        return state.number() != 0
                 ? state
                 : histories.stream()
                         .flatMap(List::stream)
-                        .filter(other -> other.id() == state.id() && other.seq() != 0 && other.compareTo(state) < 0)
+                        .filter(other -> other.seq() != 0
+                                && other.history().compareTo(state.history()) < 0
+                                && (other.id() == state.id()
+                                        || other.seq() == state.seq() && other.unixSeconds() == state.unixSeconds()))
                         .findFirst()
                         .orElse(state);
     }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.host.HostClock;
 
 /**
  * Orders stores for a restore when some were rebuilt from their cartridges. A rebuilt store has only the last state
@@ -27,7 +27,7 @@ public final class RebuiltStores {
      * @throws FsException EINVAL if a store was rebuilt and the stores belong to different volumes, as can happen in a
      *     shared library
      */
-    public static List<ArchiveStore> newestFirst(List<ArchiveStore> stores, HostClock clock) throws FsException {
+    public static List<ArchiveStore> newestFirst(List<ArchiveStore> stores) throws FsException {
         if (stores.size() == 1) {
             return stores;
         }
@@ -37,7 +37,7 @@ public final class RebuiltStores {
             if (rebuilt) {
                 requireOneVolume(stores.getFirst(), store);
             }
-            latest.put(store, latest(store, clock));
+            latest.put(store, latest(store));
         }
         return stores.stream()
                 .sorted(Comparator.comparing(latest::get, CatalogState.NEWEST_FIRST))
@@ -62,10 +62,10 @@ public final class RebuiltStores {
         }
     }
 
-    private static CatalogState latest(ArchiveStore store, HostClock clock) {
-        CatalogState none = new CatalogState(-1, 0, 0, 0);
+    private static CatalogState latest(ArchiveStore store) {
+        CatalogState none = new CatalogState(new HistoryId(0, 0), -1, 0, 0, 0);
         try {
-            return Objects.requireNonNullElse(new Catalog(store.storage(), clock).latest(), none);
+            return Objects.requireNonNullElse(new Catalog(store.catalogStorage()).latest(), none);
         } catch (IOException e) {
             return none;
         }

@@ -49,7 +49,7 @@ public final class Rewind {
      */
     private static final Pattern OWN = Pattern.compile(
             "store|README|recover\\.py|settings|history|position|verification|lock|prune-lock"
-                + "|(objects|packs|tables|moved|moves|catalog|expected|retired|damaged|verified|stamps|status|uses|reads|staged|tape|tmp)/.+");
+                + "|(objects|packs|tables|table|upkeep|moved|moves|catalog|expected|retired|damaged|verified|stamps|status|uses|reads|staged|tape|tmp)/.+");
 
     /** What happens to one object. */
     public enum Step {

@@ -13,8 +13,8 @@ import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.pool.Read;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.restore.ContentsChoice.Choice;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.catalog.CatalogInode.Run;
 
 /**

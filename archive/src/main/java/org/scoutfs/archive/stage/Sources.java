@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -13,15 +14,14 @@ import org.scoutfs.archive.pool.BatchReader;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.OfflineContents;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -34,12 +34,11 @@ import org.scoutfs.error.Reason;
  *
  * <ol>
  *   <li>the object in that store's record, if it has the data version at which the blocks were released;
- *   <li>else the object with the digest from such a record of another store, if this store names objects by digest;
  *   <li>else the object in that store's record, if the file {@linkplain OfflineContents#grewSince has only grown}.
  * </ol>
  *
- * <p>If that finds nothing, it looks for a copy that a store has inherited. A file lacks the record of that copy after
- * the volume went back to a snapshot from before a retirement.
+ * <p>If that finds nothing, it asks the tables of the stores for the records of stores that are not in use. A file has
+ * no other record after the volume went back to a snapshot from before a retirement.
  *
  * <p>A copy that turns out to be damaged is noted, even if another store has a sound one. Thread-safe.
  */
@@ -170,15 +169,8 @@ public final class Sources {
             if (record == null || record.version() != contents.version()) {
                 continue;
             }
-            for (ArchiveStore heir : heirs) {
-                Inheritance past = new Inheritance(heir, former.id());
-                Map<String, ArchiveRecord> list = stores.isDown(heir)
-                        ? Map.of()
-                        : stores.call(heir, () -> past.readableList(Inheritance.group(ino)));
-                ArchiveRecord found = list.get(Inheritance.key(record));
-                if (found != null) {
-                    copies.add(new Copy(heir, found.location()));
-                }
+            for (ArchiveRecord held : stores.holders(record)) {
+                copies.add(new Copy(Objects.requireNonNull(stores.store(held.store())), held.location()));
             }
         }
         return copies;
@@ -231,13 +223,7 @@ public final class Sources {
         if (record != null && record.version() == contents.version()) {
             return record.location();
         }
-        boolean namedByDigest = store.recordName().equals(ArchiveStore.RECORD);
-        for (ArchiveStore other : namedByDigest ? stores.all() : List.<ArchiveStore>of()) {
-            ArchiveRecord theirs = ArchiveRecord.of(ino, file, other);
-            if (theirs != null && theirs.version() == contents.version()) {
-                return new CopyLocation(theirs.object(), null);
-            }
-        }
+
         CopyLocation vouched = acceptsOlder ? store.search(ino, contents.version()) : null;
         if (vouched != null) {
             return vouched;

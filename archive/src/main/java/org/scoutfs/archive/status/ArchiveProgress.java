@@ -12,6 +12,7 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.UnreadMedium;
 import org.scoutfs.archive.store.VerifyState;
@@ -37,6 +38,7 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> troubles,
         @Nullable Cold cold,
         @Nullable VerifyState verification,
+        PruneState pruned,
         @Nullable Map<String, String> drives,
         Rates rates,
         ArchiveStore.@Nullable Space space) {
@@ -75,7 +77,7 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
         all.putAll(troubles);
         all.put(trouble, text);
-        return new ArchiveProgress(store, fsid, agent, all, cold, verification, drives, rates, space);
+        return new ArchiveProgress(store, fsid, agent, all, cold, verification, pruned, drives, rates, space);
     }
 
     /** Whether an agent archives into the store. */
@@ -110,16 +112,22 @@ public record ArchiveProgress(
                 : verification.problem(clock.wallTime().seconds());
         Map<String, String> archiver = reportOfArchiver(
                 agent == Agent.RUNNING ? reported : List.of(), clock.wallTime().seconds());
+        PruneState pruned = PruneState.read(store.storage());
+        if (unverified.isEmpty() && verification != null) {
+            unverified =
+                    pruned.overdue(verification.firstSeconds(), clock.wallTime().seconds());
+        }
         if (unverified.isEmpty() && verification != null) {
             // Only without the agent's report are the records of all cartridges read.
             UnreadMedium oldest = UnreadMedium.of(archiver);
             unverified = oldest == null
                     ? store.layout()
                             .unreadMedia(
-                                    verification.maxAgeSeconds(),
+                                    verification.pace().maxAgeSeconds(),
                                     clock.wallTime().seconds())
                     : oldest.problem(
-                            verification.maxAgeSeconds(), clock.wallTime().seconds());
+                            verification.pace().maxAgeSeconds(),
+                            clock.wallTime().seconds());
         }
         ArchiveProgress progress = new ArchiveProgress(
                 store.id(),
@@ -128,6 +136,7 @@ public record ArchiveProgress(
                 troubles(store, reported, clock.wallTime().seconds()),
                 Cold.of(reported, clock.wallTime().seconds()),
                 verification,
+                pruned,
                 store.layout().needsDrives() ? archiver : null,
                 Rates.of(reported, clock.wallTime().seconds()),
                 store.space());

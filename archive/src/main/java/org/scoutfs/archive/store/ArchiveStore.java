@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.ServiceLoader;
@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.KeptVersions;
 import org.scoutfs.archive.storage.LockOwner;
@@ -46,7 +47,7 @@ public final class ArchiveStore implements AutoCloseable {
     public static final int PART_BYTES = 4 << 20;
 
     /** The version of the stores that this program makes, and to which it {@linkplain #raiseVersion raises} others. */
-    public static final int VERSION = 8;
+    public static final int VERSION = 9;
 
     /**
      * The name of the record attribute for stores with the layout {@code files}. The others append their id, so that a
@@ -57,6 +58,9 @@ public final class ArchiveStore implements AutoCloseable {
     private static final String POSITION = "position";
     public static final String LOCK = "lock";
 
+    /** The lock of the one prune that may change the store. */
+    public static final String PRUNE_LOCK = "prune-lock";
+
     private final CountedStorage storage;
     private final String process;
     private final AtomicLong numbers = new AtomicLong();
@@ -66,7 +70,11 @@ public final class ArchiveStore implements AutoCloseable {
     private final StoreLinks links;
     private final StagedParts staged;
     private final List<ObjectStorage> bare;
-    private final MovedObjects moved;
+    private final Table table;
+
+    /** The catalog and the table of a store that had an earlier version when it was opened; else null. */
+    private final @Nullable ObjectStorage former;
+
     private final RecentUses uses;
     private final RecentUses reads;
     private final AgentStatuses statuses;
@@ -102,13 +110,14 @@ public final class ArchiveStore implements AutoCloseable {
                 new CountedStorage(objects, activity, links, new HeldLocks(places.location()), () -> {}),
                 places instanceof SplitStorage);
         this.process = process;
-        this.moved = new MovedObjects(storage);
+        this.former = header.version() < VERSION ? FormerVersions.load().view(storage, header.id()) : null;
+        this.table =
+                new Table(this::catalogStorage, () -> Long.parseUnsignedLong(process, 16) + numbers.incrementAndGet());
         this.uses = new RecentUses(storage, "uses/");
         this.reads = new RecentUses(storage, "reads/");
         this.staged = new StagedParts(storage);
         this.statuses = new AgentStatuses(storage, uses, List.of(reads, staged.times()));
         this.damage = new DamageNotes(storage);
-        Path root = storage.directory();
         this.kind = header.kind() == StoreHeader.Kind.TAPE
                 ? ServiceLoader.load(LayoutKind.class, LayoutKind.class.getClassLoader())
                         .findFirst()
@@ -118,14 +127,13 @@ public final class ArchiveStore implements AutoCloseable {
         this.domain = findDomain(bare, kind == null ? null : new FailureDomain("cartridges " + header.id()));
         if (kind != null) {
             this.layout = kind.open(storage, header.id());
-        } else if (header.kind() == StoreHeader.Kind.FILES && root != null) {
-            this.layout = new FileLayout(storage, root, process, reserve, activity, links);
         } else {
             this.layout = new PackedLayout(
                     storage,
-                    header.id(),
+                    header.kind() == StoreHeader.Kind.FILES
+                            ? RECORD
+                            : RECORD + "." + HexFormat.of().toHexDigits(header.id()),
                     this::uniqueSuffix,
-                    moved,
                     reserve,
                     (places instanceof SplitStorage split ? split.contents() : places).isRemote());
         }
@@ -245,6 +253,11 @@ public final class ArchiveStore implements AutoCloseable {
         return storage;
     }
 
+    /** Returns the storage that has the catalog and the table. Call {@link #raiseVersion} before you write to it. */
+    public ObjectStorage catalogStorage() {
+        return former != null && header.version() < VERSION ? former : storage;
+    }
+
     /** Throws if a write that was decided earlier must no longer be made. */
     @FunctionalInterface
     public interface Guard {
@@ -276,11 +289,6 @@ public final class ArchiveStore implements AutoCloseable {
     /** Returns the name of the extended attribute that holds a file's record for this store. */
     public String recordName() {
         return layout.recordName();
-    }
-
-    /** Whether the same contents may be written again under the name of an existing object. */
-    public boolean reusesNames() {
-        return layout.reusesNames();
     }
 
     /**
@@ -317,6 +325,11 @@ public final class ArchiveStore implements AutoCloseable {
                 + (history == null
                         ? "0.0.0"
                         : history.begins().size() + "." + history.firstState() + "." + history.checksSeq());
+    }
+
+    /** Whether the contents are in a bucket, where reading them may be billed. */
+    public boolean hasRemoteContents() {
+        return kind == null && bare.getLast().isRemote();
     }
 
     /** Whether small files are stored together in packs. */
@@ -530,33 +543,29 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Writes a damaged or missing object outside a pack again, with the same name and bytes. No record has to change.
-     *
-     * @param source any sound copy of the same contents
-     * @return false if the source has other contents, or if another sound object now has that name
-     */
-    public boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
-        raiseVersion();
-        return !location.isInPack() && layout.rewrite(location, source);
-    }
-
-    /**
-     * Writes damaged or missing copies of one pack into a new one. No record has to change. The caller holds prune's
-     * lock.
-     *
-     * @param sound the sound objects, by the locations at which they belong
-     */
-    public void rewrite(Map<CopyLocation, PackWriter.Encoded> sound, long nowSeconds) throws IOException {
-        new PackRepair(this, sound).run(nowSeconds);
-    }
-
-    /**
-     * Gives the store the present version, which changes only its header. Programs that do not know that version then
-     * stop using the store. An agent calls this when it begins, and this class does before it writes any contents.
+     * Migrates the store to the present version. Programs that do not know that version then stop using it. An agent
+     * calls this when it begins, and this class does before it writes any contents.
      */
     public void raiseVersion() throws IOException {
-        if (header.version() < VERSION) {
-            updateHeader(StoreHeader::raised);
+        if (header.version() == VERSION) {
+            return;
+        }
+        headerLock.lock();
+        try {
+            StoreHeader now = readOwnHeader();
+            if (now.version() < VERSION) {
+                if (storage.isLocked(PRUNE_LOCK)) {
+                    throw new IOException(location()
+                            + " cannot be migrated while an earlier release prunes or retires it: wait until"
+                            + " that has ended");
+                }
+                FormerVersions.load().migrate(storage, id());
+                updateHeader(StoreHeader::raised);
+            } else {
+                header = now;
+            }
+        } finally {
+            headerLock.unlock();
         }
     }
 
@@ -614,20 +623,53 @@ public final class ArchiveStore implements AutoCloseable {
      * Opens an object and verifies its table of checksums. Its bytes come from a given method of the {@link #layout}.
      */
     public StoredObject open(CopyLocation location, Opener opener) throws IOException {
+        return follow(location, at -> {
+            StoredObject object = openAt(at, opener);
+            object.replaceBy(() -> {
+                CopyLocation row = layout.needsDrives() || !table.refresh() ? null : table.lookUp(location.name());
+                return row == null || row.equals(at) ? null : openAt(row, layout::open);
+            });
+            return object;
+        });
+    }
+
+    /** Opens the copy at exactly this location, and does not ask the table. */
+    public StoredObject openAt(CopyLocation location, Opener opener) throws IOException {
         ObjectBytes bytes;
         try {
             bytes = opener.open(location);
         } catch (IOException e) {
             throw classify(where(location), e);
         }
-        try {
-            // A tape drive reads blocks in sequence, so parts are not fetched in parallel.
-            StoreLink link = layout.needsDrives() ? StoreLink.serial() : links.down();
-            return StoredObject.open(new CheckedBytes(bytes, this), location.name(), link);
-        } catch (DamagedObjectException e) {
-            moved.dropCache();
-            throw e;
+        // A tape drive reads blocks in sequence, so parts are not fetched in parallel.
+        StoreLink link = layout.needsDrives() ? StoreLink.serial() : links.down();
+        return StoredObject.open(new CheckedBytes(bytes, this), location.name(), link);
+    }
+
+    @FunctionalInterface
+    private interface Use<T> {
+        T at(CopyLocation location) throws IOException;
+    }
+
+    /** Uses a copy where its record has it. If it is missing or damaged there, uses it where the table has it. */
+    private <T> T follow(CopyLocation hint, Use<T> use) throws IOException {
+        if (layout.needsDrives()) {
+            return use.at(hint);
         }
+        List<T> result = new ArrayList<>();
+        List<IOException> failures = new ArrayList<>();
+        List<Table.Located> lost = table.follow(List.of(hint), one -> {
+            try {
+                return result.add(use.at(one.getFirst().now()));
+            } catch (DamagedObjectException | UnreadableObjectException e) {
+                failures.add(e);
+                return false;
+            }
+        });
+        if (!lost.isEmpty()) {
+            throw failures.getLast();
+        }
+        return result.getFirst();
     }
 
     /**
@@ -637,11 +679,13 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws RewrittenObjectException if the object is cold and its checksum has changed
      */
     public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
-        try {
-            return layout.inspect(location);
-        } catch (IOException e) {
-            throw classify(where(location), e);
-        }
+        return follow(location, at -> {
+            try {
+                return layout.inspect(at);
+            } catch (IOException e) {
+                throw classify(where(at), e);
+            }
+        });
     }
 
     /** Whether the object of a copy is gone or was cut short. Does not read the contents. */
@@ -705,12 +749,38 @@ public final class ArchiveStore implements AutoCloseable {
         return found;
     }
 
-    public MovedObjects moved() {
-        return moved;
+    /**
+     * Returns the copies that an object says it holds. That of an object outside a pack has an empty digest.
+     *
+     * @throws ObjectException if it is a pack whose index is cold or damaged
+     */
+    public List<CopyLocation> copiesIn(ObjectStorage.Info object) throws IOException {
+        LargeName own = LargeName.parse(object.name());
+        try {
+            return own == null
+                    ? PackIndex.read(storage, object)
+                    : List.of(new CopyLocation(
+                            new ObjectName(own.ino(), own.version(), ""),
+                            new CopyLocation.Part(object.name(), 0, object.bytes())));
+        } catch (IOException e) {
+            throw classify(Storages.where(location(), object.name()), e);
+        }
     }
 
-    public GivenUpObjects givenUp() {
-        return new GivenUpObjects(storage);
+    /** Gives one of the {@link #copiesIn} an object its digest. That stays empty if the object is cold or damaged. */
+    public CopyLocation identify(ObjectStorage.Info object, CopyLocation copy) throws IOException {
+        try {
+            return copy.isInPack()
+                    ? copy
+                    : layout.identify(object, copy.name().ino(), copy.name().version());
+        } catch (IOException e) {
+            IOException _ = classify(Storages.where(location(), object.name()), e);
+            return copy;
+        }
+    }
+
+    public Table table() {
+        return table;
     }
 
     public TableCopies tables() {
@@ -779,6 +849,9 @@ public final class ArchiveStore implements AutoCloseable {
 
     @Override
     public void close() {
+        if (former != null) {
+            former.close();
+        }
         storage.close();
     }
 }

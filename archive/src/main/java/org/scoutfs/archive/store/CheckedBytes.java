@@ -34,15 +34,6 @@ record CheckedBytes(ObjectBytes bytes, ArchiveStore store) implements ObjectByte
     }
 
     @Override
-    public boolean useReplacement() throws IOException {
-        try {
-            return bytes.useReplacement();
-        } catch (IOException e) {
-            throw store.classify(where(), e);
-        }
-    }
-
-    @Override
     public void close() throws IOException {
         bytes.close();
     }

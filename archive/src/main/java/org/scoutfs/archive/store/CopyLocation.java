@@ -27,7 +27,12 @@ public record CopyLocation(ObjectName name, @Nullable Part in) {
 
     /** Returns the name of the storage object that held the copy when it was archived. */
     public String object() {
-        return in == null ? FileLayout.object(name) : in.object();
+        return in == null ? LargeName.folder(name.ino()) + name : in.object();
+    }
+
+    /** Returns whether an object of this length can hold the copy. */
+    public boolean fits(long objectBytes) {
+        return in == null || (in.isInPack() ? objectBytes >= in.offset + in.bytes : objectBytes == in.bytes);
     }
 
     public boolean isInPack() {

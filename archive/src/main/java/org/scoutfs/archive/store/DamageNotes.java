@@ -28,11 +28,8 @@ public final class DamageNotes {
     /** The number used for the note that states of a catalog are missing or damaged. */
     public static final long LOST_STATES = Long.MAX_VALUE;
 
-    /** The number used for the note that no list has some inherited copies. */
-    public static final long LOST_LISTS = Long.MAX_VALUE - 1;
-
-    /** The number used for the note that a verification has yet to check the earlier copies of many files. */
-    public static final long UNCHECKED = Long.MAX_VALUE - 2;
+    /** The lowest of the numbers that are no inodes. */
+    private static final long SPECIAL = Long.MAX_VALUE - 2;
 
     /** The most notes that one process writes. A lost disk would otherwise cause millions. */
     public static final int MAX_NOTES = 1000;
@@ -88,7 +85,7 @@ public final class DamageNotes {
     }
 
     public static boolean isOfFile(long number) {
-        return number != CATALOG && number != DISAGREEMENT && number < UNCHECKED;
+        return number != CATALOG && number != DISAGREEMENT && number < SPECIAL;
     }
 
     /**

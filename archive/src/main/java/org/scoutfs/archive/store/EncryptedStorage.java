@@ -17,6 +17,7 @@ import org.scoutfs.archive.age.AgeChunks;
 import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.archive.age.AgeWriter;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.LockOwner;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.transfer.StoreLink;

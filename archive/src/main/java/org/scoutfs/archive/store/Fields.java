@@ -2,12 +2,16 @@ package org.scoutfs.archive.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
  * The contents of a small control object: lines {@code NAME VALUE}, and a last line with their checksum. Readers ignore
@@ -84,6 +88,15 @@ public final class Fields {
         Fields fields = new Fields();
         before.lines().map(line -> line.split(" ", 2)).forEach(words -> fields.with(words[0], words[words.length - 1]));
         return fields;
+    }
+
+    /** Reads a control object. Returns null if it is missing or damaged. */
+    public static @Nullable Fields read(ObjectStorage storage, String name) throws IOException {
+        try {
+            return decode(storage.get(name));
+        } catch (NoSuchFileException | IllegalArgumentException e) {
+            return null;
+        }
     }
 
     private static String lastLine(String before) {

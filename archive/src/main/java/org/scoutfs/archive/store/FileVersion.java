@@ -23,10 +23,4 @@ public record FileVersion(long ino, long version, long size, long holeBytes, Tim
     long dataBytes() {
         return size - Math.max(0, holeBytes);
     }
-
-    /** Describes the contents of {@code source}, which are to be written again under the given name. */
-    static FileVersion of(ObjectName name, StoredObject source) {
-        return new FileVersion(
-                name.ino(), name.version(), source.size(), source.size() - source.dataBytes(), Timespec.ZERO);
-    }
 }

@@ -3,6 +3,7 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /** Decides how the contents of files are arranged in a storage. Thread-safe. */
@@ -10,23 +11,8 @@ public interface Layout {
     /** Returns the name of the extended attribute that holds a file's record for this store. */
     String recordName();
 
-    /** Whether an object may be written again under the name of an existing one. */
-    default boolean reusesNames() {
-        return false;
-    }
-
     /** Starts writing a file as a separate object, outside any pack. */
     ObjectWriter write(FileVersion file) throws IOException;
-
-    /**
-     * Writes a damaged or missing object outside a pack again, so that the records that refer to it are valid again.
-     *
-     * @param source a sound copy of the same contents
-     * @return false if the object cannot be written again
-     */
-    default boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
-        return false;
-    }
 
     /** Opens an object without reading it yet. May throw {@link DamagedObjectException} if the object is missing. */
     ObjectBytes open(CopyLocation location) throws IOException;
@@ -114,12 +100,4 @@ public interface Layout {
      */
     @Nullable
     CopyLocation search(long ino, long version) throws IOException;
-
-    /**
-     * Returns the other objects outside of packs that may have the same contents as a copy. Opening one compares its
-     * digest.
-     */
-    default List<CopyLocation> spares(CopyLocation location) throws IOException {
-        return List.of();
-    }
 }

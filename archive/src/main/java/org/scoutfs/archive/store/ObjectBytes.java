@@ -27,15 +27,6 @@ public interface ObjectBytes extends AutoCloseable {
      */
     default void requireLoaded() throws IOException {}
 
-    /**
-     * Goes on to the copy with which a repair has replaced these bytes. Call it when they turn out to be damaged.
-     *
-     * @return false if there is no such copy
-     */
-    default boolean useReplacement() throws IOException {
-        return false;
-    }
-
     @Override
     void close() throws IOException;
 }

@@ -161,19 +161,6 @@ public final class ObjectWriter implements AutoCloseable {
         return finish(name(end), end);
     }
 
-    /**
-     * Finishes the object like {@link #finish()}, but only if its contents produce the given name. Returns whether they
-     * do.
-     */
-    boolean finishAs(ObjectName name) throws IOException {
-        byte[] end = endTable();
-        boolean same = name(end).equals(name);
-        if (same) {
-            finish(name, end);
-        }
-        return same;
-    }
-
     private byte[] endTable() {
         if (form != Form.FULL) {
             table.writeBytes(number(table.size() / form.entryBytes));

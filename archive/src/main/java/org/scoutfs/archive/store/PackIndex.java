@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
@@ -53,6 +54,14 @@ public final class PackIndex {
         return all.array();
     }
 
+    /** Returns the length of a pack that has only these copies. */
+    public static long packBytes(List<CopyLocation> copies) {
+        return copies.stream()
+                        .mapToLong(copy -> Objects.requireNonNull(copy.in()).bytes() + ENTRY_BYTES)
+                        .sum()
+                + END_BYTES;
+    }
+
     private static byte[] digest(byte[] bytes, int from, int count) {
         MessageDigest digest = Digests.sha256();
         digest.update(bytes, from, count);
@@ -68,11 +77,11 @@ public final class PackIndex {
      */
     public static List<CopyLocation> read(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
         TableCopy copy = TableCopy.read(storage, pack.name());
-        // Once a repair has replaced what was cut off a pack, the former index lets prune move the rest.
+        // The former index of a pack that was cut short lets prune move the copies that are left.
         if (copy != null
-                && (copy.bytes() == pack.bytes()
-                        || !pack.hasLength() && copy.checksum().equals(pack.checksum())
-                        || copy.bytes() > pack.bytes() && storage.info(MovedObjects.PREFIX + pack.name()) != null)) {
+                && (pack.hasLength()
+                        ? copy.bytes() >= pack.bytes()
+                        : copy.checksum().equals(pack.checksum()))) {
             try {
                 return decode(
                         storage,

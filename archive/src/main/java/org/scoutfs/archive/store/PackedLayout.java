@@ -4,20 +4,17 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.archive.store.ObjectFooter.Form;
-import org.scoutfs.archive.transfer.StoreLink;
 
 /**
- * The layout of stores of version 3, 4 and 6: small files may share a {@link PackWriter pack}, and each other file has
- * a storage object of its own. The record of a file says where its copy is. Thread-safe.
+ * The layout of directories and buckets: small files may share a {@link PackWriter pack}, and each other file has a
+ * storage object of its own. The record of a file says where its copy is. Thread-safe.
  */
 final class PackedLayout implements Layout {
     private static final int COPY_BYTES = 1 << 20;
@@ -39,7 +36,6 @@ final class PackedLayout implements Layout {
     private final ObjectStorage storage;
     private final String recordName;
     private final Supplier<String> unique;
-    private final MovedObjects moved;
     private final Reserve reserve;
     private final boolean resumesUploads;
 
@@ -51,15 +47,14 @@ final class PackedLayout implements Layout {
      */
     PackedLayout(
             ObjectStorage storage,
-            long storeId,
+            String recordName,
             Supplier<String> unique,
-            MovedObjects moved,
             Reserve reserve,
             boolean resumesUploads) {
         this.storage = storage;
-        this.recordName = ArchiveStore.RECORD + "." + HexFormat.of().toHexDigits(storeId);
+        this.recordName = recordName;
         this.unique = unique;
-        this.moved = moved;
+
         this.reserve = reserve;
         this.resumesUploads = resumesUploads;
     }
@@ -113,47 +108,6 @@ final class PackedLayout implements Layout {
         return contents + parts * form.entryBytes + Long.BYTES + ObjectFooter.BYTES;
     }
 
-    @Override
-    public boolean rewrite(CopyLocation location, StoredObject source) throws IOException {
-        CopyLocation.Part part = part(location);
-        if (hasOtherContents(location)) {
-            return false;
-        }
-        boolean full = part.bytes() - source.size() == source.endPart() * Form.FULL.entryBytes + ObjectFooter.BYTES;
-        Form form = part.object().endsWith(BLOCKS_SUFFIX) ? Form.BLOCKS : full ? Form.FULL : Form.SPARSE;
-        try (ObjectWriter writer =
-                write(FileVersion.of(location.name(), source), form, part.object(), part.bytes(), false)) {
-            return writer.addAll(source, () -> false) && writer.finishAs(location.name());
-        }
-    }
-
-    /**
-     * Whether a sound object with other contents now has the name in this location. This can happen after an object was
-     * lost, and a file may need the new object.
-     */
-    private boolean hasOtherContents(CopyLocation location) throws IOException {
-        ObjectStorage.Info there = storage.info(location.object());
-        if (there == null) {
-            return false;
-        }
-        try {
-            CopyLocation other =
-                    identify(there, location.name().ino(), location.name().version());
-            if (other.equals(location)) {
-                return false;
-            }
-            try (StoredObject object = StoredObject.open(open(other), other.name(), StoreLink.serial())) {
-                object.readAll();
-            }
-            return true;
-        } catch (DamagedObjectException e) {
-            return false;
-        } catch (ColdObjectException e) {
-            // A cold object cannot be read, so assume that it has other contents.
-            return true;
-        }
-    }
-
     /**
      * Returns the location of an object outside a pack. Its {@link ObjectName} contains the digest of the checksum
      * table at the object's end, so this reads that table.
@@ -168,13 +122,24 @@ final class PackedLayout implements Layout {
                 StoredObject.name(open(new CopyLocation(new ObjectName(ino, version, ""), part)), ino, version), part);
     }
 
-    private CopyLocation.Part part(CopyLocation location) throws DamagedObjectException {
+    /** A record without an address names the whole object that is called like its contents. */
+    private CopyLocation.Part part(CopyLocation location) throws IOException {
         CopyLocation.Part part = location.in();
-        if (part == null) {
-            throw new DamagedObjectException(
-                    "the record of object " + location.name() + " does not say where it is in " + storage.location());
+        if (part != null) {
+            return part;
         }
-        return part;
+        ObjectStorage.Info object = storage.info(location.object());
+        if (object == null) {
+            throw missing(location.object());
+        }
+        return new CopyLocation.Part(object.name(), 0, object.bytes());
+    }
+
+    private DamagedObjectException missing(Object address) {
+        return new DamagedObjectException(
+                address.equals(Table.GIVEN_UP)
+                        ? "prune has given its copy up to make room in the full store " + storage.location()
+                        : "object " + Storages.where(storage.location(), address) + " is missing");
     }
 
     @Override
@@ -195,43 +160,19 @@ final class PackedLayout implements Layout {
 
     @Override
     public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
-        List<ObjectStorage.Info> found = new ArrayList<>();
-        CopyLocation.Part part = part(follow(location, now -> {
-            ObjectStorage.Info shown = storage.info(now.object());
-            ObjectStorage.Info info = shown == null ? null : TableCopy.withLength(storage, shown);
-            return info != null
-                    && (info.bytes() >= now.offset() + now.bytes() || moved.replacement(now) == null)
-                    && found.add(info);
-        }));
-        ObjectStorage.Info info = found.getFirst();
-        long end = part.offset() + part.bytes();
-        if (part.isInPack() ? info.bytes() < end : info.bytes() != end) {
+        CopyLocation.Part part = part(location);
+        ObjectStorage.Info shown = storage.info(part.object());
+        if (shown == null) {
+            throw missing(part);
+        }
+        ObjectStorage.Info info = TableCopy.withLength(storage, shown);
+        if (!location.fits(info.bytes())) {
             throw damaged(part, "has " + info.bytes() + " bytes: it was cut short or overwritten");
         }
         if (info.cold()) {
             TableCopy.compare(storage, info);
         }
         return info;
-    }
-
-    /** An operation on the range of a storage object that holds one copy. */
-    @FunctionalInterface
-    private interface Attempt {
-        /** Runs the operation. Returns false if the storage object is missing, or its damaged copy was replaced. */
-        boolean succeeds(CopyLocation.Part part) throws IOException;
-    }
-
-    /** Runs an attempt on a copy, following its moves to other packs. Returns the location at which it succeeded. */
-    private CopyLocation follow(CopyLocation location, Attempt attempt) throws IOException {
-        CopyLocation[] last = {location};
-        List<MovedObjects.Located> lost = moved.follow(List.of(location), together -> {
-            last[0] = together.getFirst().now();
-            return attempt.succeeds(part(last[0]));
-        });
-        if (!lost.isEmpty()) {
-            throw new GivenUpObjects(storage).whyMissing(last[0]);
-        }
-        return last[0];
     }
 
     private DamagedObjectException damaged(CopyLocation.Part part, String how) {
@@ -241,20 +182,6 @@ final class PackedLayout implements Layout {
     @Override
     public @Nullable CopyLocation search(long ino, long version) throws IOException {
         return new PackSearch(storage, this).find(ino, version);
-    }
-
-    @Override
-    public List<CopyLocation> spares(CopyLocation location) throws IOException {
-        ObjectName name = location.name();
-        return location.isInPack()
-                ? List.of()
-                : new PackSearch(storage, this)
-                        .ownObjects(name.ino(), name.version()).stream()
-                                .filter(object ->
-                                        object.hasLength() && !object.name().equals(location.object()))
-                                .map(object ->
-                                        new CopyLocation(name, new CopyLocation.Part(object.name(), 0, object.bytes())))
-                                .toList();
     }
 
     private final class Target implements ObjectTarget {
@@ -309,14 +236,11 @@ final class PackedLayout implements Layout {
     private final class Contents implements ObjectBytes {
         private static final int END_BYTES = 64 << 10;
 
-        private final ObjectName name;
-        private volatile CopyLocation.Part part;
+        private final CopyLocation.Part part;
         private ByteBuffer end = ByteBuffer.allocate(0);
         private long endAt = Long.MAX_VALUE;
-        private int replacements;
 
-        Contents(CopyLocation location) throws DamagedObjectException {
-            this.name = location.name();
+        Contents(CopyLocation location) throws IOException {
             this.part = part(location);
         }
 
@@ -356,31 +280,13 @@ final class PackedLayout implements Layout {
         }
 
         private void fetch(ByteBuffer to, long position) throws IOException {
-            int start = to.position();
-            part = part(follow(new CopyLocation(name, part), now -> {
-                try {
-                    storage.read(now.object(), now.offset() + position, to.position(start));
-                    return true;
-                } catch (NoSuchFileException e) {
-                    return false;
-                } catch (EOFException e) {
-                    if (moved.replacement(now) != null) {
-                        return false;
-                    }
-                    throw damaged(now, "was cut short: " + e.getMessage());
-                }
-            }));
-        }
-
-        @Override
-        public boolean useReplacement() throws IOException {
-            CopyLocation.Part replacement = ++replacements < MovedObjects.MAX_HOPS ? moved.replacement(part) : null;
-            if (replacement == null) {
-                return false;
+            try {
+                storage.read(part.object(), part.offset() + position, to);
+            } catch (NoSuchFileException e) {
+                throw missing(part);
+            } catch (EOFException e) {
+                throw damaged(part, "was cut short: " + e.getMessage());
             }
-            part = replacement;
-            endAt = Long.MAX_VALUE;
-            return true;
         }
 
         @Override

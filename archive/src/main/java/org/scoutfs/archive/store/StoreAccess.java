@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.scoutfs.archive.storage.PrivateFiles;
 import org.scoutfs.libc.NameText;
 
@@ -18,18 +19,7 @@ import org.scoutfs.libc.NameText;
  */
 final class StoreAccess {
     private static final List<String> FOLDERS = List.of(
-            "objects",
-            "packs",
-            "catalog",
-            "status",
-            "uses",
-            "tmp",
-            "tables",
-            "moved",
-            "damaged",
-            "reads",
-            "staged",
-            "verified");
+            "objects", "packs", "catalog", "status", "uses", "tmp", "tables", "table", "damaged", "reads", "staged");
 
     private StoreAccess() {}
 
@@ -78,7 +68,7 @@ final class StoreAccess {
         int writer = owner(Files.exists(header) ? header : root.resolve("tmp"));
         Path statuses = root.resolve("status");
         FileTime latest = null;
-        for (Path status : Files.isDirectory(statuses) ? FileLayout.entries(statuses) : List.<Path>of()) {
+        for (Path status : Files.isDirectory(statuses) ? entries(statuses) : List.<Path>of()) {
             try {
                 FileTime time = Files.getLastModifiedTime(status);
                 if (latest == null || time.compareTo(latest) > 0) {
@@ -94,5 +84,11 @@ final class StoreAccess {
 
     private static int owner(Path path) throws IOException {
         return (Integer) Files.getAttribute(path, "unix:uid");
+    }
+
+    private static List<Path> entries(Path folder) throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.toList();
+        }
     }
 }

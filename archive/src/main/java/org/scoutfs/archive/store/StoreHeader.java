@@ -39,7 +39,7 @@ record StoreHeader(
         int version, Kind kind, long id, long fsid, List<Long> readers, boolean packs, String contents, String key) {
     /** How a store arranges its contents. The header's word {@code layout} has the name. */
     enum Kind {
-        /** Each object is named by its digest: {@link FileLayout}. */
+        /** The attribute of the records does not have the id of the store, and the first records have no address. */
         FILES,
 
         /** The record of a file says where its copy is: {@link PackedLayout}. */
@@ -52,6 +52,9 @@ record StoreHeader(
     static final int MAX_READERS = 16;
 
     static final String NAME = "store";
+
+    /** The first version whose header has the word {@code layout}. */
+    private static final int LAYOUT_VERSION = 8;
 
     private static final Pattern LINE = Pattern.compile(
             "scoutfs-archive (\\d{1,9}) (?:id=([0-9a-f]{16}) fsid=([0-9a-f]{16}))?(?: readers=([0-9a-f,]+))?"
@@ -73,9 +76,7 @@ record StoreHeader(
                 + (version > 3 && !packs ? " packs=no" : "")
                 + (contents.isEmpty() ? "" : " contents=" + URLEncoder.encode(contents, UTF_8))
                 + (key.isEmpty() ? "" : " key=" + key)
-                + (version < ArchiveStore.VERSION
-                        ? ""
-                        : " layout=" + kind.name().toLowerCase(Locale.ROOT))
+                + (version < LAYOUT_VERSION ? "" : " layout=" + kind.name().toLowerCase(Locale.ROOT))
                 + "\n";
     }
 
@@ -166,9 +167,9 @@ record StoreHeader(
             throw new IOException(unknown + ": it is of version " + version + ", use a newer scoutfs");
         }
         // The layout comes last, so a damaged key cannot pass for none. Version 7 is the one that has a key without it.
-        if (version < 0
+        if (version < 1
                 || m.group(2) == null
-                || (version == ArchiveStore.VERSION ? m.group(8) == null : version == 7 != (m.group(7) != null))) {
+                || (version >= LAYOUT_VERSION ? m.group(8) == null : version == 7 != (m.group(7) != null))) {
             String recovery = recoveryAdvice.get();
             String empty =
                     text.isBlank() ? ": it is empty, and 'scoutfs archive verify --all --repair' writes it again" : "";
@@ -179,8 +180,8 @@ record StoreHeader(
                 switch (version) {
                     case 1, 2 -> Kind.FILES;
                     case 5 -> Kind.TAPE;
-                    case ArchiveStore.VERSION -> Kind.valueOf(m.group(8).toUpperCase(Locale.ROOT));
-                    default -> Kind.OBJECTS;
+                    case 3, 4, 6, 7 -> Kind.OBJECTS;
+                    default -> Kind.valueOf(m.group(8).toUpperCase(Locale.ROOT));
                 },
                 Long.parseUnsignedLong(m.group(2), 16),
                 Long.parseUnsignedLong(m.group(3), 16),

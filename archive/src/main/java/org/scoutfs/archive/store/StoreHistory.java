@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
  * scoutfs-history 1
  * token HEX.SEQ.TIME   random, and when it was made; the volume had it durably before this was written
  * repair TEXT          the volume's mark of its last repair, or "none"
- * begins N N ...       the numbers of the catalog's states with which the histories after the first begin
+ * begins N N ...       the last number changes with each history; one below 2^30 is the first state of one that the store wrote for itself
  * checks SEQ           up to which seq the objects of records have to be checked; 0 for none
  * SEQ INO ...          the position when the volume got the token, as in the object "position"
  * crc32c HEX           of all lines before
@@ -38,6 +39,8 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
     public static final String REBUILT = "rebuilt";
 
     public static final String NAME = "history";
+
+    private static final int COUNTED = 1 << 30;
     private static final Pattern TEXT = Pattern.compile("""
         (scoutfs-history 1
         token (\\S+)
@@ -60,12 +63,12 @@ public record StoreHistory(String token, String repair, List<Integer> begins, lo
         return begins.isEmpty() ? 0 : begins.getLast();
     }
 
-    /**
-     * Whether two states of the catalog belong to the same history. Only then does an inode number mean the same file
-     * in both.
-     */
-    public boolean inSameHistory(int state, int other) {
-        return begins.stream().allMatch(begin -> state < begin == other < begin);
+    /** Returns the {@link #begins} with which a further history begins. Its number is above those of all states. */
+    public static List<Integer> nextBegins(@Nullable StoreHistory before) {
+        List<Integer> begins = new ArrayList<>(before == null ? List.of() : before.begins);
+        begins.removeIf(begin -> begin >= COUNTED);
+        begins.add(Math.max(COUNTED, before == null ? 0 : before.firstState() + 1));
+        return begins;
     }
 
     /** Reads the store's history. Returns null if it has none. */

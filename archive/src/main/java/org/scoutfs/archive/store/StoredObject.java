@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.transfer.Ahead;
 import org.scoutfs.archive.transfer.StoreLink;
 
@@ -20,6 +21,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
 
     private final Ahead<MemorySegment> ahead;
     private long expectedEnd;
+    private volatile Replacement replacement = () -> null;
 
     /** The verified contents, once {@link #loadIfOnePart} has read them. */
     private byte @Nullable [] loaded;
@@ -63,15 +65,7 @@ public final class StoredObject implements PartSource, AutoCloseable {
      */
     static StoredObject open(ObjectBytes bytes, ObjectName name, StoreLink link) throws IOException {
         try {
-            while (true) {
-                try {
-                    return verified(bytes, name, link);
-                } catch (DamagedObjectException e) {
-                    if (!bytes.useReplacement()) {
-                        throw e;
-                    }
-                }
-            }
+            return verified(bytes, name, link);
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;
@@ -252,14 +246,33 @@ public final class StoredObject implements PartSource, AutoCloseable {
     /** Reads and verifies a part that is not a hole. Thread-safe. */
     private MemorySegment readStored(long part, MemorySegment buffer) throws IOException {
         MemorySegment read = buffer.asSlice(0, footer.partBytes(part));
-        while (!fetch(part, read) || !table.matches(part, Digests.of(read))) {
-            if (!bytes.useReplacement()) {
-                long from = part * ArchiveStore.PART_BYTES;
-                throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "
-                        + (from + read.byteSize() - 1) + " are not those that were archived");
+        try {
+            if (fetch(part, read) && table.matches(part, Digests.of(read))) {
+                return read;
+            }
+            long from = part * ArchiveStore.PART_BYTES;
+            throw new DamagedObjectException("object " + bytes.where() + ": bytes " + from + " to "
+                    + (from + read.byteSize() - 1) + " are not those that were archived");
+        } catch (DamagedObjectException e) {
+            try (StoredObject other = replacement.open()) {
+                if (other == null || other.size() != size() || !matches(part, other.readPart(part, buffer))) {
+                    throw e;
+                }
+                return read;
             }
         }
-        return read;
+    }
+
+    /** Opens the copy that has taken the place of an object; null if there is none. */
+    @FunctionalInterface
+    interface Replacement {
+        @Nullable
+        StoredObject open() throws IOException;
+    }
+
+    /** Says where to read the parts that turn out to be missing or damaged. Call it before the first read. */
+    void replaceBy(Replacement other) {
+        replacement = other;
     }
 
     /**

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**
@@ -60,6 +61,16 @@ public final class TableCopies {
         }
     }
 
+    /** Returns whether a cold copy passes {@link #compareRefused}. */
+    public boolean isIntact(CopyLocation cold) throws IOException {
+        try {
+            compareRefused(cold);
+            return true;
+        } catch (ObjectException e) {
+            return false;
+        }
+    }
+
     private boolean isExact(TableCopy copy, CopyLocation location, ObjectStorage.Info object) throws IOException {
         return copy.bytes() == object.bytes()
                 && copy.checksum().equals(object.checksum())
@@ -69,27 +80,16 @@ public final class TableCopies {
     }
 
     /**
-     * Writes a new separate copy of the checksum table of an object outside a pack.
+     * Writes a new separate copy of the table of an object, all of which was found sound since {@link #findStale}.
      *
-     * @param read the object, all of whose parts were found sound since {@link #findStale} was called
+     * @param index the index of a pack; not used for another object
      */
-    public void renew(ObjectStorage.Info stale, StoredObject read) throws IOException {
-        if (TableCopy.isKept(read.size(), stale.checksum())) {
-            new TableCopy(stale.bytes(), stale.checksum(), read.end()).write(storage, stale.name());
+    public void renew(ObjectStorage.Info stale, CopyLocation copy, List<CopyLocation> index) throws IOException {
+        try (StoredObject own = copy.isInPack() ? null : store.openAt(copy, store.layout()::open)) {
+            if (own == null || TableCopy.isKept(own.size(), stale.checksum())) {
+                new TableCopy(stale.bytes(), stale.checksum(), own == null ? PackIndex.encode(index) : own.end())
+                        .write(storage, stale.name());
+            }
         }
-    }
-
-    /**
-     * Writes a new copy of the index of a pack. If the server has a checksum of the pack, verifies the whole pack
-     * first.
-     *
-     * @throws DamagedObjectException if some of the pack is damaged
-     */
-    public void renewPack(ObjectStorage.Info stale) throws IOException {
-        List<CopyLocation> index = PackIndex.readFromPack(storage, stale);
-        for (SmallObjects group : SmallObjects.group(stale.checksum().isEmpty() ? List.of() : index)) {
-            List<PackWriter.Encoded> _ = SmallObjects.readExactly(storage, group.locations());
-        }
-        new TableCopy(stale.bytes(), stale.checksum(), PackIndex.encode(index)).write(storage, stale.name());
     }
 }

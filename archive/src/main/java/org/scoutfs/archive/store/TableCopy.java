@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 
 /**

@@ -1,199 +1,136 @@
 package org.scoutfs.archive.store;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.common.output.Amounts;
 
 /**
- * The progress of a store's scheduled verification, kept in the object {@code verification} as lines of a name and a
- * value. A damaged line counts as missing, which at worst repeats a round.
+ * How far the verification of a store is: the object {@code upkeep/verify}. A damaged one counts as missing, which at
+ * worst repeats a round. A round reads all copies once, first those of the present files. All times are Unix times.
  *
- * @param history the history of the volume to which the positions of the rounds belong
- * @param maxAgeSeconds how long a copy may stay unverified before that is reported; 0 for no limit
- * @param firstSeconds the Unix time of the first run
- * @param activeSeconds the Unix time at which a run last made progress in reading, or ended normally; 0 if the store
- *     was only verified by {@code verify --all}
+ * @param firstSeconds when the store was made, or first verified
+ * @param run the last run that has ended
+ * @param pastSeconds when a run last looked for the copies that only earlier states need
+ * @param reading the round that is under way; null if there is none
+ * @param cursor the last copy that this round has read; empty at its beginning
+ * @param complete the last complete round
+ * @param pace what the last run with a budget was told, and has found
  */
 public record VerifyState(
-        String history,
-        long maxAgeSeconds,
         long firstSeconds,
-        long activeSeconds,
-        Map<Part, VerifyRound> rounds,
-        VerifyPace pace) {
-    private static final String NAME = "verification";
+        @Nullable Round run,
+        long pastSeconds,
+        @Nullable Round reading,
+        String cursor,
+        @Nullable Round complete,
+        Pace pace) {
+    private static final String NAME = "upkeep/verify";
 
-    /** How long verification may be idle before that is reported. Its timer normally runs it each day. */
+    /** An agent verifies each day. */
     private static final long MAX_IDLE_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
-    /** How long a store without a limit of its own may go without any verification. */
-    private static final long DEFAULT_MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(365);
+    /**
+     * @param maxAgeSeconds how long a copy may stay unverified before that is reported; 0 for no limit
+     * @param allBytes what reading all copies takes of the budget
+     */
+    public record Pace(long budgetBytes, long maxAgeSeconds, long allBytes) {}
 
-    /** The kinds of rounds whose progress is saved. */
-    public enum Part {
-        /** The current search for missing objects. */
-        SEARCH,
-        /** The last complete search for missing objects. */
-        SEARCHED,
-        /** The current round of reading copies. */
-        READING,
-        /**
-         * How far the current round has read the copies that only earlier states need. It reads them after those of the
-         * current files. Only the position of this entry is used.
-         */
-        EARLIER,
-        /** The last complete round of reading copies. */
-        READ,
-        /** The last run of the verification. Only its time and counts are used. */
-        RUN,
-        /** The last search that found all copies that only earlier states need. Only its time is used. */
-        SEARCHED_EARLIER;
+    /**
+     * What a run or a round has found so far.
+     *
+     * @param copies the number of copies that were read and are sound
+     * @param bytes the size of those copies, without holes
+     * @param cold the number of copies that were only compared by length and checksum
+     * @param damaged the number of damaged or missing copies
+     */
+    public record Round(long beganSeconds, long copies, long bytes, long cold, long damaged) {
+        public Round(long beganSeconds) {
+            this(beganSeconds, 0, 0, 0, 0);
+        }
 
-        private String word() {
-            return name().toLowerCase(Locale.ROOT);
+        public Round plus(Round more) {
+            return new Round(
+                    beganSeconds, copies + more.copies, bytes + more.bytes, cold + more.cold, damaged + more.damaged);
+        }
+
+        @Override
+        public String toString() {
+            return beganSeconds + " " + copies + " " + bytes + " " + cold + " " + damaged;
+        }
+
+        private static @Nullable Round of(Fields fields, String name) {
+            long[] n = fields.has(name)
+                    ? Stream.of(fields.text(name).split(" ", -1))
+                            .mapToLong(Long::parseLong)
+                            .toArray()
+                    : null;
+            return n == null ? null : new Round(n[0], n[1], n[2], n[3], n[4]);
         }
     }
 
-    public VerifyState {
-        rounds = Map.copyOf(rounds);
+    /** Returns the state of a store that nothing has verified yet. */
+    public static VerifyState begunAt(long seconds) {
+        return new VerifyState(seconds, null, 0, null, "", null, new Pace(0, 0, 0));
     }
 
-    public VerifyState(
-            String history, long maxAgeSeconds, long firstSeconds, long activeSeconds, Map<Part, VerifyRound> rounds) {
-        this(history, maxAgeSeconds, firstSeconds, activeSeconds, rounds, VerifyPace.NONE);
-    }
-
-    public VerifyState with(VerifyPace other) {
-        return new VerifyState(history, maxAgeSeconds, firstSeconds, activeSeconds, rounds, other);
-    }
-
-    public @Nullable VerifyRound round(Part part) {
-        return rounds.get(part);
-    }
-
-    /**
-     * Returns a copy of this state with one round replaced.
-     *
-     * @param round null removes the round
-     */
-    public VerifyState with(Part part, @Nullable VerifyRound round) {
-        Map<Part, VerifyRound> all = new HashMap<>(rounds);
-        all.compute(part, (_, _) -> round);
-        return new VerifyState(history, maxAgeSeconds, firstSeconds, activeSeconds, all, pace);
-    }
-
-    public VerifyState activeAt(long seconds) {
-        return new VerifyState(history, maxAgeSeconds, firstSeconds, seconds, rounds, pace);
+    /** Returns when a run last began; 0 if none has ended. */
+    public long activeSeconds() {
+        return run == null ? 0 : run.beganSeconds;
     }
 
     /** Returns a phrase that says why an administrator has to act; empty if verification keeps up. */
     public String problem(long nowSeconds) {
-        long age = nowSeconds - oldestSeconds();
-        if (maxAgeSeconds == 0) {
-            long idle = Math.min(age, nowSeconds - activeSeconds);
-            return idle > DEFAULT_MAX_AGE_SECONDS ? "it has not run for " + Amounts.longDuration(idle) : "";
+        long idle = nowSeconds - Math.max(firstSeconds, activeSeconds());
+        if (idle > MAX_IDLE_SECONDS) {
+            return "verification has not run for " + Amounts.longDuration(idle);
         }
-        if (nowSeconds - activeSeconds > MAX_IDLE_SECONDS) {
-            return "it has not run for " + Amounts.longDuration(nowSeconds - activeSeconds);
+        // The next copy was last read about as long ago as this round has taken.
+        long age = nowSeconds
+                - (complete == null ? firstSeconds : Objects.requireNonNullElse(reading, complete).beganSeconds);
+        String limit = ", and the limit is " + Amounts.longDuration(pace.maxAgeSeconds);
+        long days = Math.max(1, TimeUnit.SECONDS.toDays(pace.maxAgeSeconds));
+        if (pace.maxAgeSeconds > 0 && age > pace.maxAgeSeconds) {
+            return "some copies were not verified for " + Amounts.longDuration(age) + limit;
         }
-        if (age > maxAgeSeconds) {
-            return "some copies were not verified for " + Amounts.longDuration(age) + ", and the limit is "
-                    + Amounts.longDuration(maxAgeSeconds);
-        }
-        VerifyRound search = round(Part.SEARCH);
-        if (search != null && nowSeconds - search.beganSeconds() > MAX_IDLE_SECONDS) {
-            return "the search for missing objects has not got to its end for "
-                    + Amounts.longDuration(nowSeconds - search.beganSeconds()) + ": let a run finish";
-        }
-        return budgetProblem();
-    }
-
-    /**
-     * Returns when the copy was read that has waited longest: the one that is next, unless the current round has taken
-     * longer.
-     */
-    private long oldestSeconds() {
-        VerifyRound complete = round(Part.READ);
-        VerifyRound reading = round(Part.READING);
-        if (complete == null) {
-            return firstSeconds;
-        }
-        return reading == null
-                ? complete.beganSeconds()
-                : Math.min(
-                        reading.beganSeconds(),
-                        pace.reachedSeconds(complete, reading.next().seq()));
-    }
-
-    private String budgetProblem() {
-        VerifyRound searched = round(Part.SEARCHED);
-        VerifyRound read = rounds.getOrDefault(Part.READ, round(Part.READING));
-        // Some storage classes do not show in a listing that they are cold, and then the search overrates what has to
-        // be read.
-        if (searched == null
-                || pace.budgetBytes() == 0
-                || pace.periodSeconds() == 0
-                || read != null && read.counts().cold() > searched.counts().cold()) {
-            return "";
-        }
-        long bytes = searched.counts().bytes();
-        long runs = Math.ceilDiv(bytes, pace.budgetBytes());
-        long allowed = Math.max(1, maxAgeSeconds / pace.periodSeconds());
-        return runs <= allowed
+        return pace.maxAgeSeconds == 0 || pace.budgetBytes == 0 || Math.ceilDiv(pace.allBytes, pace.budgetBytes) <= days
                 ? ""
-                : "with a budget of " + Amounts.bytes(pace.budgetBytes()) + ", reading all " + Amounts.bytes(bytes)
-                        + " takes " + runs + " runs, and the limit is " + Amounts.longDuration(maxAgeSeconds)
-                        + ": raise --budget to at least " + Amounts.bytes(Math.ceilDiv(bytes, allowed));
+                : "with a budget of " + Amounts.bytes(pace.budgetBytes) + ", reading all "
+                        + Amounts.bytes(pace.allBytes)
+                        + " takes " + Math.ceilDiv(pace.allBytes, pace.budgetBytes) + " days" + limit
+                        + ": raise the budget to at least " + Amounts.bytes(Math.ceilDiv(pace.allBytes, days));
     }
 
-    /** Reads the progress from a store. Returns null if verification has never run. */
+    /** Returns null if the store was never verified. */
     public static @Nullable VerifyState read(ObjectStorage storage) throws IOException {
-        Map<String, String> lines = new HashMap<>();
-        try {
-            new String(storage.get(NAME), US_ASCII)
-                    .lines()
-                    .map(line -> line.split(" ", 2))
-                    .filter(words -> words.length == 2)
-                    .forEach(words -> lines.put(words[0], words[1]));
-        } catch (NoSuchFileException e) {
-            return null;
-        }
-        Map<Part, VerifyRound> rounds = new EnumMap<>(Part.class);
-        for (Part part : Part.values()) {
-            rounds.compute(part, (_, _) -> VerifyRound.parse(lines.get(part.word())));
-        }
-        return new VerifyState(
-                lines.getOrDefault("history", ""),
-                number(lines, "max_age"),
-                number(lines, "first"),
-                number(lines, "active"),
-                rounds,
-                VerifyPace.parse(lines));
-    }
-
-    static long number(Map<String, String> lines, String name) {
-        String value = lines.getOrDefault(name, "");
-        return value.matches("\\d{1,15}") ? Long.parseLong(value) : 0;
+        Fields note = Fields.read(storage, NAME);
+        return note == null
+                ? null
+                : new VerifyState(
+                        note.number("first"),
+                        Round.of(note, "run"),
+                        note.number("past"),
+                        Round.of(note, "reading"),
+                        note.text("cursor"),
+                        Round.of(note, "complete"),
+                        new Pace(note.number("budget"), note.number("max_age"), note.number("bytes")));
     }
 
     public void write(ObjectStorage storage) throws IOException {
-        StringBuilder text = new StringBuilder("scoutfs-verification 1\nhistory " + history + "\nmax_age "
-                + maxAgeSeconds + "\nfirst " + firstSeconds + "\nactive " + activeSeconds + "\n");
-        for (Part part : Part.values()) {
-            VerifyRound round = round(part);
-            if (round != null) {
-                text.append(part.word() + " " + round.text() + "\n");
-            }
-        }
-        storage.put(NAME, (text + pace.text()).getBytes(US_ASCII));
+        Fields note = new Fields()
+                .with("first", firstSeconds)
+                .with("past", pastSeconds)
+                .with("cursor", cursor)
+                .with("budget", pace.budgetBytes)
+                .with("max_age", pace.maxAgeSeconds)
+                .with("bytes", pace.allBytes);
+        Optional.ofNullable(run).ifPresent(round -> note.with("run", round));
+        Optional.ofNullable(reading).ifPresent(round -> note.with("reading", round));
+        Optional.ofNullable(complete).ifPresent(round -> note.with("complete", round));
+        storage.put(NAME, note.encode());
     }
 }

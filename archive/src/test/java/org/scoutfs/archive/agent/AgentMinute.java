@@ -76,7 +76,7 @@ public final class AgentMinute {
         TestStores.createPacked(root, 1, mounts.client().fsid());
         HostClock clock = mounts.host().clock();
         try (ArchiveStore store = ArchiveStore.open(root, 1);
-                CatalogUpdate update = new Catalog(store.storage(), clock).update(null)) {
+                CatalogUpdate update = new Catalog(store.storage()).update(null)) {
             store.savePosition(new StorePosition(names.lastSeq(), -2L, new TreeSet<>()));
             update.publish(names.lastSeq(), clock.wallTime().seconds());
         }

@@ -31,7 +31,7 @@ class SingleChangeTest {
                 v.vfs.syncfs();
                 assertThat(v.agent(NEVER, v.stores, true, false).run()).isTrue();
                 for (ArchiveStore store : v.stores) {
-                    Catalog catalog = new Catalog(store.storage(), v.clock());
+                    Catalog catalog = new Catalog(store.storage());
                     CatalogLookup state = catalog.lookup(Objects.requireNonNull(catalog.latest()));
                     for (long ino : inos) {
                         assertThat(v.copies(ino)).hasSize(2);

@@ -14,7 +14,7 @@ final class CatalogFixture implements HostClock {
     long seconds = 1_800_000_000;
 
     Catalog catalog(ObjectStorage storage, long seed) {
-        return new Catalog(storage, this, new Random(seed)::nextLong);
+        return new Catalog(storage, new Random(seed)::nextLong);
     }
 
     /** Publishes what has changed since a state. */

@@ -38,7 +38,7 @@ class LargeCatalogTest {
     void make(@TempDir Path directory) throws Exception {
         f = new StoresFixture(directory);
         v = f.v;
-        catalog = new Catalog(f.store(A).storage(), v.clock());
+        catalog = new Catalog(f.store(A).storage());
     }
 
     @AfterEach

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.segment.MergeRule;
+import org.scoutfs.archive.segment.Segment;
 
 class MergeRuleTest {
     private static final MergeRule RULE = new MergeRule(4);

@@ -13,6 +13,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.scoutfs.archive.segment.BlockCache;
+import org.scoutfs.archive.segment.RecordCursor;
+import org.scoutfs.archive.segment.RecordKeys;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.segment.SegmentBytes;
+import org.scoutfs.archive.segment.SegmentCursor;
+import org.scoutfs.archive.segment.SegmentReader;
+import org.scoutfs.archive.segment.SegmentWriter;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 

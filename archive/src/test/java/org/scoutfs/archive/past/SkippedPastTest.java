@@ -120,7 +120,7 @@ class SkippedPastTest {
                 v.stop();
                 change(v, 4);
 
-                Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+                Catalog catalog = new Catalog(f.store(A).storage());
                 List<CatalogState> all = catalog.states();
                 assertThat(new RemovalIndex(catalog.lookup(all.getLast())).mayHaveLostBelow(quiet, all.getFirst()))
                         .isFalse();
@@ -158,7 +158,7 @@ class SkippedPastTest {
                 v.stop();
                 v.vfs.unlink(CALLER, parent, NameText.encode("file"));
                 v.volume.sync();
-                Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+                Catalog catalog = new Catalog(f.store(A).storage());
                 try (CommittedChanges changes = Objects.requireNonNull(v.volume.changes());
                         CatalogKeeper earlier = new CatalogKeeper(catalog, changes, v.clock())) {
                     CatalogState without = Objects.requireNonNull(earlier.update());
@@ -188,7 +188,7 @@ class SkippedPastTest {
                 f.start();
                 f.awaitState(A);
                 v.stop();
-                Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+                Catalog catalog = new Catalog(f.store(A).storage());
                 AtomicLong hours = new AtomicLong();
                 HostClock racing = (HostClock) Proxy.newProxyInstance(
                         HostClock.class.getClassLoader(),

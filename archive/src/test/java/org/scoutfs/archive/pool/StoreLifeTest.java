@@ -33,7 +33,6 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.StrandedFiles;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
@@ -386,7 +385,7 @@ class StoreLifeTest {
 
             CatalogState state = f.awaitState(A);
 
-            assertThat(new Catalog(f.store(A).storage(), v.clock())
+            assertThat(new Catalog(f.store(A).storage())
                             .lookup(state)
                             .inode(file)
                             .xattrs())

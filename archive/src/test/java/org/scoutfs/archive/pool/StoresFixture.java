@@ -168,7 +168,7 @@ public final class StoresFixture implements AutoCloseable {
     public CatalogState awaitState(long id) throws Exception {
         v.volume.sync();
         long now = v.now();
-        Catalog catalog = new Catalog(store(id).storage(), v.clock());
+        Catalog catalog = new Catalog(store(id).storage());
         v.pause(45);
         CatalogState latest = Objects.requireNonNull(catalog.latest());
         assertThat(latest.unixSeconds()).as("%s", v.lines).isGreaterThan(now - 45);

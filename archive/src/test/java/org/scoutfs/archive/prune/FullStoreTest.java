@@ -15,8 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.GivenUpObjectException;
-import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.upkeep.Prune;
 
 /** A store that has no room for the next state of its catalog. */
 @SuppressWarnings("NullAway.Init")

@@ -39,14 +39,14 @@ import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.RecordCheck;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.StoreGivenAwayException;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -395,8 +395,7 @@ class LateProcessTest {
                 site.v.start(_ -> ArchiveStore.open(watched, 2));
                 site.v.await("the agent writes a segment", () -> hung);
                 site.v.pause(5);
-                assertThat(new Catalog(store.storage(), site.v.clock()).states())
-                        .isEmpty();
+                assertThat(new Catalog(store.storage()).states()).isEmpty();
             });
         }
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.upkeep.Prune;
 
 /** A state that has vanished is damage, and prune keeps what it may need. */
 class LostStatesTest {

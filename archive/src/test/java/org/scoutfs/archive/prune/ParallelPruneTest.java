@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLinks;
+import org.scoutfs.archive.upkeep.PackShrinker;
+import org.scoutfs.archive.upkeep.Prune;
 
 /** Prunes a bucket in which each busy minute has left a small pack and a state, with several requests at once. */
 class ParallelPruneTest {

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
-import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.Setting;
@@ -24,6 +23,7 @@ import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.common.value.TimeSpan;
@@ -73,9 +73,7 @@ class PastOfAllStoresTest {
             f.awaitState(B);
             v.stop();
             String latest = "-%08x-"
-                    .formatted(new Catalog(f.store(B).storage(), v.clock())
-                            .latest()
-                            .number());
+                    .formatted(new Catalog(f.store(B).storage()).latest().number());
             List<String> earlier = new ArrayList<>();
             f.store(B)
                     .storage()

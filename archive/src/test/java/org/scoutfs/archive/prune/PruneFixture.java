@@ -25,6 +25,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -60,7 +61,7 @@ final class PruneFixture {
         }
         storage = new WatchedStorage(agent.root, agent.clock);
         store = ArchiveStore.open(storage, 1);
-        catalog = new Catalog(storage, agent.clock, new Random(2)::nextLong);
+        catalog = new Catalog(storage, new Random(2)::nextLong);
     }
 
     void pass(long seconds) throws IOException {

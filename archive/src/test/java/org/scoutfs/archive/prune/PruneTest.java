@@ -26,6 +26,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.catalog.CatalogRecord;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.upkeep.PackShrinker;
 
 /** Packs shrink, no record changes, and no file loses its contents. */
 @SuppressWarnings("NullAway.Init")

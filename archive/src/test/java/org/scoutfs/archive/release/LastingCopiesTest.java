@@ -25,7 +25,7 @@ import org.scoutfs.archive.release.Releaser.Outcome;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.status.Obstacles;
-import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;

@@ -12,18 +12,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
-import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -46,7 +45,8 @@ public final class WrittenStates {
 
     private final Map<String, Node> names = new TreeMap<>();
     private final Map<String, Long> positions = new HashMap<>();
-    private final Map<ArchiveStore, CatalogState> latest = new HashMap<>();
+    private HistoryId history = new HistoryId(1, 0);
+ private @Nullable CatalogState latest;
     private long nextIno = 1000;
     private long nextPosition = 2;
     private long seq;
@@ -113,7 +113,7 @@ public final class WrittenStates {
     }
 
     public static Catalog catalog(ArchiveStore store) {
-        return new Catalog(store.storage(), new AdjustableClock());
+        return new Catalog(store.storage());
     }
 
     /** A new file, in the place of what has the name. */
@@ -137,31 +137,30 @@ public final class WrittenStates {
 
     /** The next state is complete, and begins a new history in which numbers and positions come again. */
     public void goBack() throws IOException {
-        for (ArchiveStore store : stores) {
-            StoreHistory history = StoreHistory.read(store.storage());
-            List<Integer> begins = new ArrayList<>(history == null ? List.of() : history.begins());
-            begins.add(Objects.requireNonNull(latest.remove(store)).number() + 1);
-            new StoreHistory("test", "none", begins, StorePosition.START).write(store.storage());
-        }
+        history = new HistoryId(history.number() + 1, 0);
+ latest = null;
         names.keySet().retainAll(List.of(""));
         nextIno = 1000;
         nextPosition = 2;
     }
 
-    /** Writes a state to each store. @return that of the first one */
+    /** Writes a state to the first store, and copies it to the others. */
     public CatalogState publish() throws FsException, IOException {
-        seq++;
-        for (ArchiveStore store : stores) {
-            try (CatalogUpdate update = catalog(store).update(latest.get(store))) {
-                update.add(new CatalogRecord(0, Kind.VOLUME, 0, superBlock()));
-                for (Map.Entry<String, Node> name : names.entrySet()) {
-                    add(update, name.getKey(), name.getValue());
-                }
-                latest.put(store, update.publish(seq, seconds));
+        Catalog first = catalog(stores.getFirst());
+        CatalogState state;
+        try (CatalogUpdate update = first.update(history, latest)) {
+            update.add(new CatalogRecord(0, Kind.VOLUME, 0, superBlock()));
+            for (Map.Entry<String, Node> name : names.entrySet()) {
+                add(update, name.getKey(), name.getValue());
             }
+            state = update.publish(++seq, seconds);
+        }
+        for (ArchiveStore store : stores.subList(1, stores.size())) {
+            new CatalogCopier(catalog(store)).copyLatest(state, List.of(first));
         }
         seconds += 60;
-        return Objects.requireNonNull(latest.get(stores.getFirst()));
+        latest = state;
+        return state;
     }
 
     private static byte[] superBlock() {

@@ -28,18 +28,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.StateObjects;
-import org.scoutfs.archive.inventory.Inventory;
-import org.scoutfs.archive.inventory.NeedReader;
-import org.scoutfs.archive.inventory.Resolver;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Catalogs;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.pool.StoresFixture;
-import org.scoutfs.archive.prune.Prune;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
@@ -51,7 +45,10 @@ import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.verify.Verifier;
+import org.scoutfs.archive.upkeep.LostVersions;
+import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.upkeep.Retirement;
+import org.scoutfs.archive.upkeep.RetirementProgress;
 import org.scoutfs.vfs.Vfs;
 
 /** A store is retired beside a running agent, and is then taken away. */
@@ -288,7 +285,7 @@ class RetirementTest {
                     Files.delete(state);
                 }
             }
-            new Catalog(f.store(A).storage(), v.clock()).expected().clear();
+            new Catalog(f.store(A).storage()).expected().clear();
             Files.write(object, new byte[(int) Files.size(object)]);
 
             assertThat(retire(A, B).failed()).isOne();
@@ -366,7 +363,7 @@ class RetirementTest {
 
             assertThat(retire(A, B).failed()).isPositive();
             assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
-            assertThat(new Catalog(new Inheritance(f.store(B), A).storage(), v.clock()).verify(_ -> {}))
+            assertThat(new Catalog(new Inheritance(f.store(B), A).storage()).verify(_ -> {}))
                     .isEmpty();
 
             for (Map.Entry<Path, byte[]> segment : segments.entrySet()) {
@@ -418,7 +415,7 @@ class RetirementTest {
             v.awaitCopies(v.create("/new", 100), A, B);
             f.awaitState(A);
             v.stop();
-            Catalog catalog = new Catalog(f.store(A).storage(), v.clock());
+            Catalog catalog = new Catalog(f.store(A).storage());
             StateObjects.delete(
                     f.store(A).storage(),
                     catalog.allStates().subList(0, catalog.allStates().size() - 1));
@@ -460,7 +457,7 @@ class RetirementTest {
         f.add(A, B);
         f.start();
         v.awaitCopies(v.create("/f", 100), A, B);
-        v.await("a state", () -> new Catalog(f.store(A).storage(), v.clock()).latest() != null);
+        v.await("a state", () -> new Catalog(f.store(A).storage()).latest() != null);
         retire(A, B);
     }
 

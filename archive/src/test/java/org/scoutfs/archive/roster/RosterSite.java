@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.agent.Devices;
@@ -32,8 +33,6 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreOpener;
-import org.scoutfs.archive.prune.Prune;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.rules.RuledVolume;
@@ -241,7 +240,8 @@ final class RosterSite implements AutoCloseable {
         }
 
         void prune() throws Exception {
-            new Prune(volume(), open("tape"), node.host, log, new PruneOptions(0, 0, false)).run();
+            ArchiveStore store = open("tape");
+ TestUpkeep.prune(TestContexts.of(volume(), List.of(store), node.host, log), store, TestUpkeep.now());
         }
 
         void accept() throws Exception {

@@ -20,7 +20,6 @@ import org.scoutfs.archive.pool.KnownStore.State;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.libc.NameText;

@@ -37,8 +37,8 @@ import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.Explanation;
 import org.scoutfs.archive.status.Obstacles;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -402,7 +402,7 @@ class RulesInAgentTest {
             v.vfs.syncfs();
             v.agent(ReleasePolicy.NEVER, v.stores, true, false).run();
 
-            Catalog catalog = new Catalog(v.stores.getFirst().storage(), v.clock());
+            Catalog catalog = new Catalog(v.stores.getFirst().storage());
             CatalogLookup state = catalog.lookup(catalog.latest());
             assertThat(state.inode(file).xattrs())
                     .singleElement()

@@ -19,7 +19,6 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.pool.Neighbours;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.sim.KnownTree.Node;

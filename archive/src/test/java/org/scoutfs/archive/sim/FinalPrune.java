@@ -7,9 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.pool.Inheritance;
-import org.scoutfs.archive.prune.Prune;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Name;
 import org.scoutfs.archive.sim.KnownTree.Node;
@@ -18,6 +15,7 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.upkeep.Prune;
 
 /** Prunes stores that nothing else uses: the dry run is exact, and little more stays than is needed. */
 final class FinalPrune {

@@ -3,7 +3,6 @@ package org.scoutfs.archive.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.scoutfs.archive.inventory.NeedReader;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;

@@ -2,7 +2,6 @@ package org.scoutfs.archive.sim;
 
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.prune.PruneOptions;
 
 /**
  * One process stands still before any of its calls. Its locks in buckets expire, others take over its work, days pass,

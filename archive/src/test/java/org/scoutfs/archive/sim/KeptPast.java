@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.error.FsException;
 

@@ -31,13 +31,12 @@ import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Contents;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.EncryptedStorage;
-import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
@@ -290,7 +289,7 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     static Catalog catalog(ObjectStorage storage) {
-        return new Catalog(storage, UNUSED_HOST.clock(), () -> 0);
+        return new Catalog(storage, () -> 0);
     }
 
     static boolean isContents(String object) {

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.Inheritance;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.Outcome;

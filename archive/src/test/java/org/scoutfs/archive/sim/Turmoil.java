@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.pool.Traffic;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.tape.maintenance.Repack;

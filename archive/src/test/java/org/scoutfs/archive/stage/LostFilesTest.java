@@ -11,7 +11,6 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.verify.Verifier;
 
 /** An agent says that programs get errors only while they would. */
 class LostFilesTest {

@@ -20,7 +20,6 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.space.SpaceMarks;
-import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.format.SpaceOffer;

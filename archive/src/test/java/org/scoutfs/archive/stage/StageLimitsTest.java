@@ -25,7 +25,6 @@ import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 

@@ -35,7 +35,7 @@ class StagedCatalogTest {
 
     StagedCatalogTest(@TempDir Path directory) throws Exception {
         f = new RecallFixture(directory);
-        catalog = new Catalog(f.store.storage(), f.node.host.clock(), f.node.host.random()::nextLong);
+        catalog = new Catalog(f.store.storage(), f.node.host.random()::nextLong);
     }
 
     /** Runs steps with released files of which the catalog has a state. */

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestKeys;
 import org.scoutfs.archive.age.AgeChunks;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.EncryptedStorage;
 import org.scoutfs.testing.Needs;
 

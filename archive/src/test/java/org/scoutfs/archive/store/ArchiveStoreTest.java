@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.Leftovers;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.device.Seeds;

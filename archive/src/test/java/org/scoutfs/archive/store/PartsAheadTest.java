@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.transfer.MemoryBudget;
 import org.scoutfs.archive.transfer.StoreLinks;
 

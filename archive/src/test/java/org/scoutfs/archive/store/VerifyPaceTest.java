@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.VerifyRound.Counts;
 import org.scoutfs.archive.store.VerifyState.Part;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 

@@ -52,7 +52,7 @@ class CatalogOnTapeTest {
 
     private static boolean isLatestOnTape(TapeFixture site) throws IOException {
         for (ArchiveStore store : site.stores()) {
-            CatalogState latest = new Catalog(store.storage(), site.host.clock()).latest();
+            CatalogState latest = new Catalog(store.storage()).latest();
             CatalogOnTape.Copy copy = new CatalogOnTape(store, site.host).last();
             if (latest == null || copy == null || !copy.isOf(latest)) {
                 return false;
@@ -122,7 +122,7 @@ class CatalogOnTapeTest {
             site.create("late", 0);
             site.stopAgents();
             assertThat(isLatestOnTape(site)).isTrue();
-            Catalog catalog = new Catalog(store.storage(), site.host.clock());
+            Catalog catalog = new Catalog(store.storage());
             assertThat(new CatalogOnTape(store, site.host).last().stateSeconds())
                     .isEqualTo(catalog.latest().unixSeconds());
             assertThat(catalogMembers(site.stores().getFirst(), "A0"))

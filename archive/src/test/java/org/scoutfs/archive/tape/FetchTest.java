@@ -35,7 +35,7 @@ class FetchTest {
     /** The sum of a file, why it has failed, or null while it is awaited. */
     private String attempt(long ino) throws Exception {
         List<ArchiveStore> stores = site.stores();
-        Catalog catalog = new Catalog(stores.getFirst().storage(), site.host.clock());
+        Catalog catalog = new Catalog(stores.getFirst().storage());
         CatalogInode inode = catalog.lookup(catalog.latest()).inode(ino);
         byte[] bytes = new byte[(int) inode.item().size()];
         StoreSet set = StoreSet.of(stores, site.host);

@@ -89,7 +89,7 @@ class RebuildTest {
     }
 
     private List<CatalogState> states() throws IOException {
-        return new Catalog(site.stores().getFirst().storage(), site.host.clock()).states();
+        return new Catalog(site.stores().getFirst().storage()).states();
     }
 
     private CartridgeRecord record(String barcode) throws IOException {

@@ -22,18 +22,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.inventory.Inventory;
-import org.scoutfs.archive.inventory.Need;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.DamagedCopies;
-import org.scoutfs.archive.retire.LostVersions;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.store.MovedObjects;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState;
+import org.scoutfs.archive.upkeep.LostVersions;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /** The copies that only earlier states of the catalog need, with the real engine. */

@@ -23,13 +23,12 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
-import org.scoutfs.archive.prune.Prune;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
@@ -149,7 +148,7 @@ final class FixityFixture implements AutoCloseable {
     /** Adds a state to the catalog of a store. */
     void publish(ArchiveStore store) throws Exception {
         volume.sync();
-        Catalog catalog = new Catalog(store.storage(), clock);
+        Catalog catalog = new Catalog(store.storage());
         try (CommittedChanges changes = Objects.requireNonNull(volume.changes());
                 CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
             Objects.requireNonNull(keeper.update(), "no new state");

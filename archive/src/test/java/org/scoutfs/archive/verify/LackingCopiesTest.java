@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.rules.StoredRules;
+import org.scoutfs.archive.upkeep.LackingCopies;
 
 class LackingCopiesTest {
     @Test

@@ -27,12 +27,11 @@ import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.ReadTimes;
 import org.scoutfs.archive.store.RewrittenObjectException;
-import org.scoutfs.archive.store.VerifyRound;
 import org.scoutfs.archive.store.VerifyState.Part;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.format.RepairMark;
+import org.scoutfs.fs.ReadTimes;
 import org.scoutfs.vfs.Vfs;
 
 /** Verification in batches and within a budget, with the real engine. */

@@ -1,23 +1,26 @@
 package org.scoutfs.archive.tape.jobs;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
-import org.scoutfs.archive.inventory.Inventory;
-import org.scoutfs.archive.inventory.Need;
-import org.scoutfs.archive.inventory.NeedReader;
-import org.scoutfs.archive.inventory.Resolver;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.tape.layout.TapeObject;
+import org.scoutfs.archive.upkeep.Past;
+import org.scoutfs.archive.upkeep.Want;
+import org.scoutfs.archive.upkeep.Wants;
+import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Address;
 
 /**
- * Counts copies in the {@link Inventory} of a tape store by their origins. The indexes cannot tell what a cartridge is
- * needed for if they were never read, or were removed when it was retired.
+ * Counts the wanted copies of a tape store by their origins. The indexes cannot tell what a cartridge is needed for if
+ * they were never read, or were removed when it was retired.
  */
 public final class NamedCopies {
     /**
@@ -53,39 +56,48 @@ public final class NamedCopies {
      */
     public static long count(JobContext job, Predicate<Address> origins, Filter filter) throws IOException {
         job.progress("searching the files and the kept states for the copies that they need");
-        try (Inventory inventory = new Inventory(Inventory.BY_LOCATION)) {
-            read(job, origins, inventory);
-            Inventory.Cursor cursor = inventory.cursor();
-            long count = 0;
-            for (Need need = cursor.next(); need != null; need = cursor.next()) {
-                job.throwIfStopped();
-                Address origin = Objects.requireNonNull(TapeObject.origin(need.location()));
-                count += filter.counts(new Named(origin, need.record(), need.byFile())) ? 1 : 0;
+        Staging staging = job.staging();
+        try (Wants wants = new Wants(_ -> true, () -> {})) {
+            if (staging != null) {
+                wants.readFiles(staging.volume(), VolumeIndexes.Failed.THROW, _ -> {});
             }
-            return count;
+            String lost = readPast(job, wants);
+            if (!lost.isEmpty()) {
+                throw new IOException("it is not known which files need it, because the catalog is damaged: " + lost
+                        + "; see 'scoutfs archive verify'");
+            }
+            long[] count = {0};
+            wants.forEach(version -> {
+                job.throwIfStopped();
+                Set<Address> seen = new HashSet<>();
+                for (Want want : version) {
+                    Address origin = want.record().store() == job.store().id()
+                            ? TapeObject.origin(want.record().location())
+                            : null;
+                    if (origin != null
+                            && origins.test(origin)
+                            && seen.add(origin)
+                            && filter.counts(new Named(origin, want.record(), want.isPresent()))) {
+                        count[0]++;
+                    }
+                }
+            });
+            return count[0];
         } catch (FsException e) {
             throw new IOException("it is not known which files need it: " + Failures.reason(e), e);
         }
     }
 
-    private static void read(JobContext job, Predicate<Address> origins, Inventory into)
-            throws FsException, IOException {
-        NeedReader reader = new NeedReader(new Resolver(job.store()), job.host().clock(), need -> {
-            job.throwIfStopped();
-            Address origin = need.resolved() ? TapeObject.origin(need.location()) : null;
-            if (origin != null && origins.test(origin)) {
-                into.add(need);
-            }
-        });
-        Staging staging = job.staging();
-        if (staging != null) {
-            reader.readFiles(staging.context());
-        }
-        List<String> gaps = reader.readStates();
-        job.store().checkPresent();
-        if (!gaps.isEmpty()) {
-            throw new IOException("it is not known which files need it, because the catalog is damaged: "
-                    + gaps.getFirst() + "; see 'scoutfs archive verify'");
-        }
+    /** Adds what the states in a tape store want. Returns a sentence about those that are lost; empty if none is. */
+    public static String readPast(JobContext job, Wants into) throws FsException, IOException {
+        Past past = new Past(
+                null,
+                List.of(job.store()),
+                job.host(),
+                job.host().clock().wallTime().seconds());
+        long horizon =
+                KeepPast.horizon(ArchiveSettings.read(job.store()), job.store().id());
+        past.read(horizon, into);
+        return past.lost(horizon);
     }
 }

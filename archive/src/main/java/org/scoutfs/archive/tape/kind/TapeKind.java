@@ -3,9 +3,6 @@ package org.scoutfs.archive.tape.kind;
 import java.io.IOException;
 import java.util.List;
 import org.scoutfs.archive.files.FileStatus;
-import org.scoutfs.archive.prune.Prune;
-import org.scoutfs.archive.prune.PruneOptions;
-import org.scoutfs.archive.prune.Sweeper;
 import org.scoutfs.archive.status.Outlook;
 import org.scoutfs.archive.status.Plan;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -13,6 +10,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Layout;
 import org.scoutfs.archive.store.LayoutKind;
 import org.scoutfs.archive.tape.layout.TapeLayout;
+import org.scoutfs.archive.upkeep.Sweeper;
 import org.scoutfs.error.FsException;
 
 /** The kind of store that keeps its contents on cartridges. */
@@ -27,11 +25,6 @@ public final class TapeKind implements LayoutKind, Sweeper, Outlook {
         try (TapeSweep tapes = new TapeSweep(job)) {
             tapes.run();
         }
-    }
-
-    @Override
-    public String remark(ArchiveStore store, Prune.Result result, PruneOptions options) {
-        return result.bytes() > 0 ? "the bytes stay on the cartridges until 'scoutfs tape repack' leaves them out" : "";
     }
 
     @Override

@@ -9,23 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.scoutfs.archive.catalog.SortedLines;
-import org.scoutfs.archive.inventory.Inventory;
-import org.scoutfs.archive.inventory.Listing;
-import org.scoutfs.archive.prune.Copy;
-import org.scoutfs.archive.prune.Report;
-import org.scoutfs.archive.prune.Sweep;
-import org.scoutfs.archive.prune.Sweeper;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.segment.SortedLines;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.DeadCopies;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.upkeep.Listing;
+import org.scoutfs.archive.upkeep.Sweeper;
+import org.scoutfs.archive.upkeep.Wants;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
@@ -41,8 +39,6 @@ final class TapeSweep implements AutoCloseable {
     private final ArchiveStore store;
     private final TapeData data;
     private final DeadCopies notes;
-    private final Sweep sweep;
-    private final Report report;
     private final Listing indexes;
 
     /** One line for each {@link Piece}. The lines sort by origin. */
@@ -56,6 +52,7 @@ final class TapeSweep implements AutoCloseable {
 
     private final Map<String, Long> neededBytes = new HashMap<>();
     private final Map<String, Integer> indexCounts = new HashMap<>();
+    private Map.Entry<String, Set<Long>> lastNotes = Map.entry("", Set.of());
 
     /**
      * One piece of a copy, as an index lists it.
@@ -72,8 +69,8 @@ final class TapeSweep implements AutoCloseable {
             Address at,
             long bytes) {
         String line() {
-            return Inventory.key(origin.object(), origin.offset()) + ino + " " + version + " " + seconds + " " + number
-                    + " " + last + " " + at + " " + bytes;
+            return origin.object() + " " + HexFormat.of().toHexDigits(origin.offset()) + " " + ino + " " + version + " "
+                    + seconds + " " + number + " " + last + " " + at + " " + bytes;
         }
 
         static Piece parse(String line) {
@@ -95,23 +92,21 @@ final class TapeSweep implements AutoCloseable {
         this.store = job.store();
         this.data = TapeStores.data(store);
         this.notes = TapeStores.deadCopies(store);
-        this.sweep = job.decisions();
-        this.report = job.report();
-        this.indexes = new Listing(job.memoryBytes());
-        this.pieces = new SortedLines(job.memoryBytes());
-        this.dead = new SortedLines(job.memoryBytes());
+
+        this.indexes = new Listing(Wants.MEMORY_BYTES);
+        this.pieces = new SortedLines(Wants.MEMORY_BYTES);
+        this.dead = new SortedLines(Wants.MEMORY_BYTES);
     }
 
     void run() throws FsException, IOException {
-        boolean dryRun = job.dryRun();
+        boolean dryRun = job.isDryRun();
         data.clearCaches();
         List<CartridgeRecord> cartridges = data.cartridges().all();
         indexes.add(store.storage(), TapeData.INDEX_PREFIX);
         indexes.forEach(this::read);
-        decideAll(job.cutOff(), job.writingSeconds());
-        sweep.reportWaiting();
+        decideAll();
         if (!dryRun) {
-            sweep.checkDecisionsValid();
+            job.check();
         }
         SortedLines.Cursor cursor = dead.cursor();
         indexes.forEach(index -> note(index.name().substring(TapeData.INDEX_PREFIX.length()), cursor, dryRun));
@@ -136,7 +131,7 @@ final class TapeSweep implements AutoCloseable {
         TarFile tarFile = data.tarFile(address);
         if (tarFile == null) {
             store.checkPresent();
-            report.problem(report.fullName(index.name())
+            job.problem(Storages.where(store.location(), index.name())
                     + " is damaged, and the copies that this index lists are kept: 'scoutfs tape verify "
                     + address.barcode() + "' reads it from the cartridge");
             neededBytes.merge(address.barcode(), cartridge.bytes(), Math::max);
@@ -160,35 +155,32 @@ final class TapeSweep implements AutoCloseable {
         }
     }
 
-    private void decideAll(long cutOff, long writingSeconds) throws FsException, IOException {
+    private void decideAll() throws FsException, IOException {
         SortedLines.Cursor cursor = pieces.cursor();
         List<Piece> copy = new ArrayList<>();
         for (String line = cursor.next(); line != null; line = cursor.next()) {
             Piece piece = Piece.parse(line);
             if (!copy.isEmpty() && !copy.getFirst().origin.equals(piece.origin)) {
-                decide(copy, cutOff, writingSeconds);
+                decide(copy);
                 copy.clear();
             }
             copy.add(piece);
         }
         if (!copy.isEmpty()) {
-            decide(copy, cutOff, writingSeconds);
+            decide(copy);
         }
     }
 
-    private void decide(List<Piece> copy, long cutOff, long writingSeconds) throws FsException, IOException {
+    private void decide(List<Piece> copy) throws FsException, IOException {
         Piece first = copy.getFirst();
-        long written = copy.stream().mapToLong(Piece::seconds).max().orElseThrow();
-        // An unfinished copy counts as recent while writing continues: the writer may resume it after days without a
-        // cartridge, and then record it.
-        long recordable = copy.stream().anyMatch(Piece::last) ? written : Math.max(written, writingSeconds);
-        ObjectStorage.Info index = new ObjectStorage.Info(first.origin.object(), 0, recordable);
-        CopyLocation location = new CopyLocation(new ObjectName(first.ino, first.version, ""), first.origin);
-        boolean needed = written > cutOff
-                || sweep.needs(
-                        first.origin,
-                        new Copy(first.ino, first.version, index, location, record -> isNamed(location, record)));
-        report.kept(needed ? 1 : 0);
+        boolean spare = copy.stream().allMatch(piece -> piece.seconds <= job.cutOff()) && !isWanted(first);
+        // A copy that is noted already has had its days as a condemned one.
+        boolean needed = !spare
+                || !isNoted(first.at)
+                        && !job.condemn(
+                                first.origin.toString(),
+                                copy.stream().mapToLong(Piece::bytes).sum());
+        job.kept(spare ? 0 : 1);
         for (Piece piece : copy) {
             if (needed) {
                 neededBytes.merge(piece.at.barcode(), piece.bytes, Long::sum);
@@ -199,16 +191,28 @@ final class TapeSweep implements AutoCloseable {
         }
     }
 
+    private boolean isNoted(Address piece) throws IOException {
+        if (!lastNotes.getKey().equals(piece.tarFileName())) {
+            lastNotes = Map.entry(piece.tarFileName(), notes.of(piece.tarFileName()));
+        }
+        return lastNotes.getValue().contains(piece.offset());
+    }
+
     /**
-     * Returns whether a record refers to a copy. If the record's own copy cannot be found, any copy of the same data
-     * version counts, because it may be the only one left.
+     * If no record of this store leads to a wanted version, any copy of it stays, because it may be the only one left.
      */
-    private boolean isNamed(CopyLocation copy, ArchiveRecord record) throws IOException {
-        Address origin = TapeObject.origin(record.location());
-        return origin != null
-                && (origin.equals(TapeObject.origin(copy))
-                        || record.version() == copy.name().version()
-                                && data.pieces(origin).isEmpty());
+    private boolean isWanted(Piece copy) throws FsException, IOException {
+        Address own = TapeObject.origin(new CopyLocation(new ObjectName(copy.ino, copy.version, ""), copy.origin));
+        List<ArchiveRecord> records = job.wanted(copy.ino, copy.version);
+        boolean elsewhere = false;
+        for (ArchiveRecord record : records) {
+            Address origin = record.store() == store.id() ? TapeObject.origin(record.location()) : null;
+            if (origin != null && (origin.equals(own) || data.pieces(origin).isEmpty())) {
+                return true;
+            }
+            elsewhere |= origin != null;
+        }
+        return !records.isEmpty() && !elsewhere || job.isInDoubt(copy.ino, copy.version);
     }
 
     private void note(String tarFile, SortedLines.Cursor cursor, boolean dryRun) throws IOException {
@@ -227,7 +231,7 @@ final class TapeSweep implements AutoCloseable {
         if (!dryRun && !now.equals(before)) {
             notes.put(tarFile, now);
         }
-        report.countObsoleteOnTape(tarFile, copies, bytes);
+        job.removed("the tar file " + tarFile + ", which a repack then leaves out", copies, bytes);
     }
 
     @Override

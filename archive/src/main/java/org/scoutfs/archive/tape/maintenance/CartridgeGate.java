@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.gate.Witness;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.stage.Staging;
-import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.tape.cartridges.DeadCopies;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
@@ -30,19 +32,18 @@ import org.scoutfs.tape.library.Mount;
  * The only way in which repack erases a cartridge. It does not believe prune's notes: it asks the {@link Witness} about
  * each member that has no copy which was read back. Not thread-safe.
  */
-final class CartridgeGate implements AutoCloseable {
+final class CartridgeGate {
     private final JobContext job;
     private final TapeData data;
     private final Label label;
     private final ReadBack readBack;
-    private final Witness witness;
+    private @Nullable Witness witness;
 
     CartridgeGate(JobContext job, Label label, ReadBack readBack) {
         this.job = job;
         this.data = TapeStores.data(job.store());
         this.label = label;
         this.readBack = readBack;
-        this.witness = new Witness(job.store(), job.host().clock());
     }
 
     /** Erases the cartridge unless a member is wanted, and returns its new label. */
@@ -101,13 +102,14 @@ final class CartridgeGate implements AutoCloseable {
                 left.add(member);
             }
         }
-        Map<Witness.Version, List<Witness.Want>> wants = left.isEmpty() ? Map.of() : ask(left);
+        Map<Witness.Version, List<Witness.Claim>> claims = left.isEmpty() ? Map.of() : ask(tarFile, left);
         Set<Long> offsets = new HashSet<>();
         for (Member member : left) {
-            for (Witness.Want want : wants.getOrDefault(version(member), List.of())) {
-                if (!isServedElsewhere(want, origin(tarFile, member))) {
-                    if (offsets.isEmpty() && want.who() != Witness.Who.UNREADABLE_FILE) {
-                        job.problem(witness.alert("cartridge " + label.barcode(), version(member), want));
+            for (Witness.Claim claim : claims.getOrDefault(version(member), List.of())) {
+                if (!isServedElsewhere(claim, origin(tarFile, member))) {
+                    if (offsets.isEmpty() && claim.isSure()) {
+                        job.problem(Witness.alert(
+                                job.store(), "cartridge " + label.barcode(), Witness.describe(version(member), claim)));
                     }
                     offsets.add(member.offset());
                 }
@@ -116,12 +118,27 @@ final class CartridgeGate implements AutoCloseable {
         return offsets;
     }
 
-    private Map<Witness.Version, List<Witness.Want>> ask(List<Member> members) throws IOException {
+    private Map<Witness.Version, List<Witness.Claim>> ask(TarFile tarFile, List<Member> members) throws IOException {
         Staging staging = job.staging();
         try {
-            return witness.ask(
-                    staging == null ? null : staging.volume(),
-                    members.stream().map(CartridgeGate::version).toList());
+            if (witness == null) {
+                witness = staging == null
+                        ? new Witness(null, List.of(job.store()), job.host())
+                        : new Witness(staging.volume(), staging.stores().answering(), job.host());
+            }
+            Map<Witness.Version, List<Witness.Claim>> claims = witness.claims(
+                    job.store().id(),
+                    members.stream().map(CartridgeGate::version).toList(),
+                    true);
+            ObjectStorage.Info index = job.store()
+                    .storage()
+                    .info(TapeData.INDEX_PREFIX
+                            + Address.of(label, tarFile.location(), 0).tarFileName());
+            if (index == null
+                    || index.modifiedSeconds() > witness.cutOff(job.store().id())) {
+                claims.values().forEach(all -> all.add(new Witness.Claim("keep-past", List.of(), false)));
+            }
+            return claims;
         } catch (FsException e) {
             throw new IOException("it is not known which files need it: " + Failures.reason(e), e);
         }
@@ -150,14 +167,13 @@ final class CartridgeGate implements AutoCloseable {
      * Returns whether a claim names another copy of the version, all of whose pieces are there. If they are on this
      * cartridge, they are examined too.
      */
-    private boolean isServedElsewhere(Witness.Want want, Address origin) throws IOException {
-        CopyLocation location = want.location();
-        Address other = location == null ? null : TapeObject.origin(location);
-        return other != null && !other.equals(origin) && !data.pieces(other).isEmpty();
-    }
-
-    @Override
-    public void close() throws IOException {
-        witness.close();
+    private boolean isServedElsewhere(Witness.Claim claim, Address origin) throws IOException {
+        for (ArchiveRecord record : claim.records()) {
+            Address other = record.store() == job.store().id() ? TapeObject.origin(record.location()) : null;
+            if (other != null && !other.equals(origin) && !data.pieces(other).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -13,22 +13,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.inventory.Inventory;
-import org.scoutfs.archive.inventory.NeedReader;
-import org.scoutfs.archive.inventory.Resolver;
-import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.drives.CartridgeTurns;
 import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.tape.drives.NoCartridgeException;
 import org.scoutfs.archive.tape.jobs.JobContext;
+import org.scoutfs.archive.tape.jobs.NamedCopies;
 import org.scoutfs.archive.tape.layout.OnTapeException;
 import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
+import org.scoutfs.archive.upkeep.Wants;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.value.ByteSizes;
@@ -141,38 +139,25 @@ final class MemberCopier {
      */
     void fromElsewhere(Staging staging) throws IOException {
         sought = new InodeSet();
-        try (Inventory earlier = new Inventory(Inventory.BY_VERSION)) {
+        try (Wants earlier = new Wants(ino -> sought.contains(ino), () -> {})) {
             fromElsewhere(staging, earlier);
         }
     }
 
-    /** Adds the other stores' copies of the files that the last pass has missed, and returns whether there are any. */
-    private boolean search(StoreSet stores, Inventory earlier) throws IOException {
-        long before = earlier.added();
-        for (ArchiveStore other : newlySought ? stores.answering() : List.<ArchiveStore>of()) {
-            if (other.id() == job.store().id()) {
-                continue;
-            }
-            NeedReader reader = new NeedReader(new Resolver(other), stores.clock(), need -> {
-                if (need.resolved() && sought.contains(need.ino())) {
-                    earlier.add(need.brief());
-                }
-            });
-            try {
-                // A state that cannot be read only means fewer sources.
-                List<String> _ = reader.readStates();
-                List<String> _ =
-                        reader.readCatalog(job.store().id(), job.store().storage());
-            } catch (FsException e) {
-                throw new IOException(
-                        "the catalog of " + other.location() + " cannot be read: " + Failures.reason(e), e);
-            }
-        }
+    /** Adds what the states name of the files that the last pass has missed, and returns whether there were any. */
+    private boolean search(Wants earlier) throws IOException {
+        boolean searches = newlySought;
         newlySought = false;
-        return earlier.added() > before;
+        try {
+            // A state that cannot be read only means fewer sources.
+            String _ = searches ? NamedCopies.readPast(job, earlier) : "";
+        } catch (FsException e) {
+            throw new IOException("the catalog cannot be read: " + Failures.reason(e), e);
+        }
+        return searches;
     }
 
-    private void fromElsewhere(Staging staging, Inventory earlier) throws IOException {
+    private void fromElsewhere(Staging staging, Wants earlier) throws IOException {
         HostClock clock = job.host().clock();
         long since = clock.nanoTime();
 
@@ -185,7 +170,7 @@ final class MemberCopier {
             });
             since = confirmed > before ? clock.nanoTime() : since;
             boolean lacksRoom = releaseCopied(staging);
-            if (search(staging.stores(), earlier)) {
+            if (search(earlier)) {
                 continue;
             }
             if (awaited.isEmpty()) {
@@ -201,7 +186,7 @@ final class MemberCopier {
         }
     }
 
-    private void fromElsewhere(Staging staging, Inventory earlier, TapePiece piece, CartridgeWriter writer)
+    private void fromElsewhere(Staging staging, Wants earlier, TapePiece piece, CartridgeWriter writer)
             throws IOException {
         long ino = piece.member().file().inode();
         IOException why;

@@ -2,21 +2,24 @@ package org.scoutfs.archive.tape.maintenance;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.inventory.Inventory;
 import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.tape.layout.OnTapeException;
+import org.scoutfs.archive.upkeep.Want;
+import org.scoutfs.archive.upkeep.Wants;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -39,12 +42,12 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
     private final ArchiveStore store;
     private final Member member;
     private final long ino;
-    private final Inventory earlier;
+    private final Wants earlier;
     private @Nullable CopyReader elsewhere;
     private @Nullable CopyReader former;
     private @Nullable VolumeFile file;
 
-    OtherCopies(Staging staging, ArchiveStore store, Member member, Inventory earlier) {
+    OtherCopies(Staging staging, ArchiveStore store, Member member, Wants earlier) {
         this.earlier = earlier;
         this.staging = staging;
         this.store = store;
@@ -64,14 +67,17 @@ final class OtherCopies implements PieceContents.Parts, AutoCloseable {
         try {
             readPresent(part, to);
         } catch (DamagedObjectException e) {
-            List<Copy> copies = earlier.find(Inventory.key(ino, member.file().dataVersion())).stream()
-                    .filter(need -> need.size() == member.file().sizeBytes())
-                    .map(need -> new Copy(
-                            Objects.requireNonNull(
-                                    staging.stores().store(need.record().store())),
-                            need.location()))
-                    .distinct()
-                    .toList();
+            List<Copy> copies = new ArrayList<>();
+            for (Want want : earlier.of(ino, member.file().dataVersion())) {
+                for (ArchiveRecord held : staging.stores().holders(want.record())) {
+                    Copy copy = new Copy(Objects.requireNonNull(staging.stores().store(held.store())), held.location());
+                    if (held.store() != store.id()
+                            && held.size() == member.file().sizeBytes()
+                            && !copies.contains(copy)) {
+                        copies.add(copy);
+                    }
+                }
+            }
             if (copies.isEmpty()) {
                 throw e;
             }

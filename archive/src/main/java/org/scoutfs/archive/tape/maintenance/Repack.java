@@ -292,9 +292,7 @@ public final class Repack {
                 || !record.isTrusted()
                 || data.cartridges().isRetired(label)) {
             if (checked.isTrusted()) {
-                try (CartridgeGate gate = new CartridgeGate(job, label, readBack)) {
-                    gate.requireUnwanted();
-                }
+                new CartridgeGate(job, label, readBack).requireUnwanted();
             }
             data.cartridges().retire(checked);
             CatalogOnTape.markOutdated(store, job.libraries().writers(store));
@@ -309,8 +307,8 @@ public final class Repack {
                             : ". It was " + String.join(" and ", record.words())
                                     + "; 'scoutfs tape label --force' would use it again");
         }
-        try (CartridgeGate gate = new CartridgeGate(job, label, readBack);
-                CartridgeTurns turns = Cartridges.turns(job, label)) {
+        CartridgeGate gate = new CartridgeGate(job, label, readBack);
+        try (CartridgeTurns turns = Cartridges.turns(job, label)) {
             // The catalog is read before a drive is taken.
             gate.requireUnwanted();
             Mount mount = turns.mount();

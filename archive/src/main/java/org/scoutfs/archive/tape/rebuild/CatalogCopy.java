@@ -11,17 +11,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.StateObjects;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.DamagedObjectException;
+import org.scoutfs.archive.store.FormerVersions;
 import org.scoutfs.archive.store.StoreHistory;
 
 /**
  * A copy of the catalog whose {@link CopyFile}s were read from tape. The files are kept below {@link #FOLDER}, because
  * their cartridge may have left the drive by the time the next copy is read.
  *
- * @param begins see {@link StoreHistory#begins}
+ * @param history the store's history at that time
  */
-record CatalogCopy(String directory, StateObjects objects, List<Integer> begins) {
+record CatalogCopy(String directory, StateObjects objects, StoreHistory history, long storeId) {
     static final String FOLDER = "tape/rebuild/copies/";
 
     /** Returns the directories of all copies that were read at least in part, newest first. */
@@ -38,7 +39,7 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
     }
 
     /** Returns the copy in a directory, or null if one of its files is missing or its state is damaged. */
-    static @Nullable CatalogCopy read(ObjectStorage storage, String directory) throws IOException {
+    static @Nullable CatalogCopy read(ObjectStorage storage, String directory, long storeId) throws IOException {
         for (CopyFile file : CopyFile.values()) {
             if (storage.info(FOLDER + file.in(directory)) == null) {
                 return null;
@@ -46,13 +47,8 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
         }
         try {
             String state = FOLDER + CopyFile.STATE.in(directory);
-            StateObjects objects = StateObjects.parse(storage.get(state), state);
             StoreHistory history = StoreHistory.parse(storage.get(FOLDER + CopyFile.HISTORY.in(directory)));
-            // If the history is damaged, no earlier state is known to belong to the same history.
-            List<Integer> begins = history.equals(StoreHistory.DAMAGED)
-                    ? List.of(objects.state().number())
-                    : history.begins();
-            return new CatalogCopy(directory, objects, begins);
+            return new CatalogCopy(directory, parse(storage.get(state), state, history, storeId), history, storeId);
         } catch (DamagedObjectException e) {
             return null;
         }
@@ -64,7 +60,7 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
         String name = FOLDER + directory + CopyFile.EARLIER;
         if (storage.info(name) != null) {
             for (String text : new String(storage.get(name), ISO_8859_1).split("\0")) {
-                states.add(StateObjects.parse(text.getBytes(ISO_8859_1), name));
+                states.add(parse(text.getBytes(ISO_8859_1), name, history, storeId));
             }
         }
         return states;
@@ -78,16 +74,8 @@ record CatalogCopy(String directory, StateObjects objects, List<Integer> begins)
         return objects.state();
     }
 
-    /**
-     * Returns whether an older copy's state led to this copy's state. That is not so if a rebuild lacked the last
-     * cartridge, continued from an earlier state, and reused the later state numbers in a new history.
-     */
-    boolean follows(CatalogCopy older) {
-        int number = older.state().number();
-        return number < state().number() && beginOf(number) == older.beginOf(number);
-    }
-
-    private int beginOf(int number) {
-        return begins.stream().filter(begin -> begin <= number).reduce(0, Math::max);
+    private static StateObjects parse(byte[] text, String where, StoreHistory history, long storeId)
+            throws IOException {
+        return StateObjects.parse(FormerVersions.load().state(text, history, storeId), where);
     }
 }

@@ -16,10 +16,10 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.StateObjects;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamagedObjectException;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
@@ -157,7 +157,8 @@ public final class CatalogOnTape {
     }
 
     private boolean write(CartridgeWriter writer, BooleanSupplier stop, boolean all) throws IOException {
-        Catalog catalog = new Catalog(storage, host.clock(), host.random()::nextLong);
+        store.raiseVersion();
+        Catalog catalog = Catalog.of(store, host);
         if (catalog.latest() == null) {
             return false;
         }

@@ -3,6 +3,7 @@ package org.scoutfs.archive.tape.rebuild;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,10 +14,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.StateObjects;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
-import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
 
 /**
@@ -30,14 +31,16 @@ final class CatalogRecovery {
     private static final int MAX_COPIES = 1000;
 
     private final ObjectStorage storage;
+    private final long storeId;
     private final CatalogMembers members;
     private final Catalog catalog;
     private final Rebuild.Watch watch;
 
-    CatalogRecovery(ObjectStorage storage, CatalogMembers members, HostClock clock, Rebuild.Watch watch) {
+    CatalogRecovery(ObjectStorage storage, long storeId, CatalogMembers members, Rebuild.Watch watch) {
         this.storage = storage;
+        this.storeId = storeId;
         this.members = members;
-        this.catalog = new Catalog(storage, clock);
+        this.catalog = new Catalog(storage);
         this.watch = watch;
     }
 
@@ -86,8 +89,8 @@ final class CatalogRecovery {
     private List<CatalogCopy> lineOfCopies() throws IOException {
         List<CatalogCopy> line = new ArrayList<>();
         for (String directory : CatalogCopy.directories(storage)) {
-            CatalogCopy copy = CatalogCopy.read(storage, directory);
-            if (copy != null && (line.isEmpty() || line.getLast().follows(copy))) {
+            CatalogCopy copy = CatalogCopy.read(storage, directory, storeId);
+            if (copy != null && (line.isEmpty() || line.getLast().state().follows(copy.state()))) {
                 line.add(copy);
             }
         }
@@ -96,10 +99,10 @@ final class CatalogRecovery {
 
     /** Returns one state for each state number, taken from the newest copy that has it. */
     private Collection<StateObjects> states(List<CatalogCopy> copies) throws IOException {
-        Map<Integer, StateObjects> states = new TreeMap<>();
+        Map<CatalogState, StateObjects> states =
+                new TreeMap<>(Comparator.comparing(CatalogState::history).thenComparingInt(CatalogState::number));
         for (CatalogCopy copy : copies) {
-            copy.states(storage)
-                    .forEach(objects -> states.putIfAbsent(objects.state().number(), objects));
+            copy.states(storage).forEach(objects -> states.putIfAbsent(objects.state(), objects));
         }
         return states.values();
     }
@@ -133,6 +136,8 @@ final class CatalogRecovery {
             }
         }
         StateObjects.delete(storage, List.copyOf(others));
+        // The cartridges have only some of the states, so none is expected.
+        storage.delete(ExpectedStates.NOTES);
         watch.progress("catalog: checking");
         StateObjects.delete(storage, catalog.verify(watch::line));
         return catalog.latest() != null;

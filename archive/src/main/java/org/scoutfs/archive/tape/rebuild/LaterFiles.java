@@ -15,6 +15,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
@@ -27,6 +28,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.tape.cartridge.Address;
@@ -70,7 +72,7 @@ final class LaterFiles {
      * @param stores the rebuilt stores of the same volume
      * @param report receives a line for each file that cannot get its original name
      */
-    static int add(Catalog catalog, CatalogState latest, List<TapeData> stores, Consumer<String> report)
+    static int add(Catalog catalog, CatalogState latest, Host host, List<TapeData> stores, Consumer<String> report)
             throws FsException, IOException {
         LaterFiles later = new LaterFiles(catalog, latest);
         for (TapeData store : stores) {
@@ -79,7 +81,7 @@ final class LaterFiles {
             }
         }
         if (!later.found.isEmpty()) {
-            later.publish(report);
+            later.publish(HistoryId.after(latest.history(), host), report);
         }
         return later.found.size();
     }
@@ -161,9 +163,10 @@ final class LaterFiles {
         return file.dataVersion() > item.dataVersion() ? later : tree.has(file.path(), file.inode());
     }
 
-    private void publish(Consumer<String> report) throws FsException, IOException {
+    /** The state gets a history of its own, because another store may have the real states after this moment. */
+    private void publish(HistoryId history, Consumer<String> report) throws FsException, IOException {
         tree.beginNumbersAt(Math.max(lookup.superBlock().nextIno(), Collections.max(found.keySet()) + 1));
-        try (CatalogUpdate update = catalog.update(state)) {
+        try (CatalogUpdate update = catalog.update(history, state)) {
             // Of two files with one path, the later one gets the name.
             for (Found one : found.values().stream()
                     .sorted(Comparator.comparingLong(Found::writtenSeconds).reversed())

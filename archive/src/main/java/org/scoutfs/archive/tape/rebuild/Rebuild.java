@@ -337,11 +337,11 @@ public final class Rebuild {
      */
     private boolean complete(WarmPlace place, String hostName, String libraryId) throws FsException, IOException {
         CatalogMembers members = new CatalogMembers(place.storage, place.data, library, host.clock(), watch);
-        CatalogCopy newest = new CatalogRecovery(place.storage, members, host.clock(), watch).run();
+        CatalogCopy newest = new CatalogRecovery(place.storage, place.data.storeId(), members, watch).run();
         if (newest == null) {
             return false;
         }
-        CatalogState latest = new Catalog(place.storage, host.clock()).latest();
+        CatalogState latest = new Catalog(place.storage).latest();
         if (!newest.state().equals(latest)) {
             watch.line("the state of " + time(newest.state()) + " is not complete on these cartridges");
         }
@@ -372,7 +372,7 @@ public final class Rebuild {
                 .filter(record -> record.state().compareTo(State.UNSEEN) < 0)
                 .map(CartridgeRecord::barcode)
                 .toList();
-        Catalog catalog = new Catalog(place.storage, host.clock(), host.random()::nextLong);
+        Catalog catalog = new Catalog(place.storage, host.random()::nextLong);
         List<CatalogState> states = catalog.states();
         watch.line(place.storage.location() + " has the store " + place.id() + " with "
                 + Counted.of(known.size(), "cartridge")
@@ -410,7 +410,8 @@ public final class Rebuild {
                     stores.add(other.data);
                 }
             }
-            int files = LaterFiles.add(catalog, states.getLast(), stores, watch::line);
+            int files =
+                    LaterFiles.add(catalog, Objects.requireNonNull(Catalog.latest(states)), host, stores, watch::line);
             watch.line("newer than that state: " + Counted.of(files, "file")
                     + (files == 0 ? "" : ", added to it from the indexes"));
         }

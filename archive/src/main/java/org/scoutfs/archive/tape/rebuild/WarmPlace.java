@@ -132,10 +132,8 @@ public final class WarmPlace {
         // The note names no cartridge, so the next agent writes a new copy. The stamp makes that copy sort as newer,
         // whatever the agent's clock says.
         CopyNote.ofStamp(CopyFile.stampOf(copy.directory())).write(storage, CopyNote.LATEST);
-        int next = latest == null ? 0 : latest.number() + 1;
-        List<Integer> begins =
-                copy.begins().stream().filter(begin -> begin < next).toList();
-        new StoreHistory(StoreHistory.REBUILT, "none", begins, StorePosition.START).write(storage);
+        new StoreHistory(StoreHistory.REBUILT, "none", StoreHistory.nextBegins(copy.history()), StorePosition.START)
+                .write(storage);
         storage.put(NewStore.HEADER, header);
     }
 

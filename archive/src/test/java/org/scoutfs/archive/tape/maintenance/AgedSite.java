@@ -24,12 +24,8 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.Inheritance;
-import org.scoutfs.archive.prune.Prune;
-import org.scoutfs.archive.prune.PruneOptions;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.retire.Retirement;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -37,6 +33,8 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.tape.TapeFixture;
+import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.upkeep.Retirement;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.tape.sim.Timing;
@@ -185,7 +183,7 @@ final class AgedSite {
 
     private void readStates(ArchiveStore store, @Nullable Inheritance inherited, Set<String> found) throws Exception {
         long writer = inherited == null ? store.id() : inherited.retired();
-        Catalog catalog = new Catalog(inherited == null ? store.storage() : inherited.storage(), site.host.clock());
+        Catalog catalog = new Catalog(inherited == null ? store.storage() : inherited.storage());
         Set<ArchiveRecord> records = new HashSet<>();
         for (CatalogState state : catalog.states()) {
             catalog.source(state).forEach(item -> {

@@ -22,8 +22,6 @@ import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.status.TapeCopy;
-import org.scoutfs.archive.verify.ScheduledVerification;
-import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.tape.sim.SimulatedDrive;
 import org.scoutfs.tape.sim.Timing;
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.tape.TapeFixture;
-import org.scoutfs.archive.verify.Verifier;
 import org.scoutfs.error.FsException;
 
 /**

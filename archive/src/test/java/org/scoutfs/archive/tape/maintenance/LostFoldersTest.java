@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.verify.Verifier;
 
 /** Whole folders of control data vanish. Verification fails, and prune keeps the past until they are back. */
 @Tag("slow")

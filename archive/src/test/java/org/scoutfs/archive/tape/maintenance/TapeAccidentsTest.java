@@ -63,7 +63,7 @@ class TapeAccidentsTest {
     }
 
     private Catalog catalog() throws IOException {
-        return new Catalog(jobs.store().storage(), site.host.clock());
+        return new Catalog(jobs.store().storage());
     }
 
     /** The inode at a path in a state; null if there is none. */

@@ -49,7 +49,7 @@ class TapePruneTest {
             removed = site.origin(large, 0);
             jobs.remove("large", large);
             // else a segment of the next state has the file
-            new Catalog(jobs.store().storage(), site.host.clock()).requestRebuild();
+            new Catalog(jobs.store().storage()).requestRebuild();
             test.run();
         });
     }

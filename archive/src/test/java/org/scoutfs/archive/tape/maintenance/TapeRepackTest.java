@@ -131,8 +131,7 @@ class TapeRepackTest {
                         .run(List.of(place), TapeFixture.TAPE_HOST, changer);
             }
 
-            assertThat(new Catalog(jobs.store().storage(), site.host.clock()).latest())
-                    .isNotNull();
+            assertThat(new Catalog(jobs.store().storage()).latest()).isNotNull();
             jobs.assertStaged(files);
         });
     }

@@ -1,0 +1,197 @@
+package org.scoutfs.archive.catalog;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.segment.SegmentBytes;
+import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.storage.ObjectStorage;
+
+/**
+ * Copies states into one store's catalog, each after its segments. Each segment is read back, so damage does not
+ * spread. The same copying fills a new store, lets one catch up, and repairs a damaged one. Not thread-safe.
+ */
+public final class CatalogCopier {
+    private static final int BUFFER_BYTES = 4 << 20;
+    private static final int FEW = 100;
+
+    private final Catalog to;
+    private final ObjectStorage storage;
+
+    /** The segments of the state that was copied last. The next one shares most of them. */
+    private List<Segment> known = List.of();
+
+    private long replaced;
+
+    public CatalogCopier(Catalog to) {
+        this.to = to;
+        this.storage = to.storage();
+    }
+
+    /**
+     * Copies the states of other stores that this one lacks, the newest first, and then their notes.
+     *
+     * @param problems receives a message for each state of which no store has a sound copy
+     */
+    public void catchUp(List<Catalog> from, Consumer<String> problems) throws IOException {
+        ExpectedStates expected = new ExpectedStates().add(storage);
+        NavigableSet<CatalogState> lacking = new TreeSet<>();
+        for (Catalog other : from) {
+            expected.add(other.storage());
+            lacking.addAll(other.allStates());
+        }
+        List<CatalogState> own = to.allStates();
+        own.forEach(lacking::remove);
+        CatalogState last = null;
+        for (CatalogState state : lacking.descendingSet()) {
+            try {
+                if (!expected.isDropped(state)) {
+                    copy(state, from, null);
+                    if (last == null && (own.isEmpty() || state.compareTo(own.getLast()) > 0)) {
+                        ExpectedStates.published(storage, state);
+                    }
+                    last = state;
+                }
+            } catch (ObjectException e) {
+                for (Catalog other : from) {
+                    if (other.has(state)) {
+                        problems.accept(String.valueOf(e.getMessage()));
+                        break;
+                    }
+                }
+            }
+        }
+        expected.save(storage);
+    }
+
+    /** Copies a state that is later than all that the store has. */
+    public void copyLatest(CatalogState state, List<Catalog> from) throws IOException {
+        copy(state, from, null);
+        ExpectedStates.published(storage, state);
+    }
+
+    /**
+     * Copies the few states that follow the latest one of this store, without listing all.
+     *
+     * @return false if they are too many, or the other store does not show them all
+     */
+    public boolean copyBetween(CatalogState own, CatalogState latest, Catalog from) throws IOException {
+        int count = latest.number() - own.number();
+        if (!own.history().equals(latest.history()) || count > FEW) {
+            return false;
+        }
+        List<CatalogState> states = count == 1
+                ? List.of(latest)
+                : StoredStates.list(from.storage(), own.name()).stream()
+                        .filter(state -> state.follows(own) && !state.follows(latest))
+                        .toList();
+        for (CatalogState state : states) {
+            copy(state, List.of(from), null);
+        }
+        if (states.size() >= count) {
+            ExpectedStates.published(storage, latest);
+        }
+        return states.size() >= count;
+    }
+
+    /**
+     * Reads some states of this store completely, and replaces what is missing or damaged.
+     *
+     * @return the states that stay damaged
+     */
+    public List<CatalogState> repair(List<CatalogState> states, List<Catalog> from) throws IOException {
+        CatalogCheck check = new CatalogCheck(to);
+        List<CatalogState> damaged = new ArrayList<>();
+        for (CatalogState state : states) {
+            try {
+                if (check.failure(state) != null) {
+                    // This store may have the sound text of a state whose segment comes from another.
+                    copy(state, Stream.concat(from.stream(), Stream.of(to)).toList(), check);
+                    replaced++;
+                }
+            } catch (ObjectException e) {
+                damaged.add(state);
+            }
+        }
+        return damaged;
+    }
+
+    /** Returns how many states {@link #repair} has made readable again. */
+    public long replaced() {
+        return replaced;
+    }
+
+    /** @param check finds the segments to replace; if null, a segment with the right length stays */
+    private void copy(CatalogState state, List<Catalog> from, @Nullable CatalogCheck check) throws IOException {
+        List<Segment> segments = fromAny(from, other -> other.storedStates().segments(state));
+        for (Segment segment : segments) {
+            if (check == null ? !known.contains(segment) && !isThere(segment) : check.failure(segment) != null) {
+                Segment _ = fromAny(
+                        from.stream().filter(other -> !other.equals(to)).toList(), other -> copy(segment, other));
+                if (check != null) {
+                    check.forget(segment);
+                }
+            }
+        }
+        storage.put(state.name(), StateText.encode(state, segments));
+        known = segments;
+    }
+
+    private boolean isThere(Segment segment) throws IOException {
+        ObjectStorage.Info object = storage.info(segment.name());
+        return object != null && object.bytes() == segment.bytes();
+    }
+
+    /** The source is verified first if it would replace an object, whose other blocks may be the last sound ones. */
+    private Segment copy(Segment segment, Catalog from) throws IOException {
+        ObjectException damage = storage.info(segment.name()) == null ? null : new CatalogCheck(from).failure(segment);
+        if (damage != null) {
+            throw damage;
+        }
+        copy(SegmentBytes.stored(from.storage(), segment.name()), segment.bytes(), storage, segment.name());
+        damage = new CatalogCheck(to).failure(segment);
+        if (damage != null) {
+            storage.delete(List.of(segment.name()));
+            throw Objects.requireNonNullElse(new CatalogCheck(from).failure(segment), damage);
+        }
+        return segment;
+    }
+
+    /** Writes the bytes of a segment into a storage. */
+    public static void copy(SegmentBytes from, long bytes, ObjectStorage to, String name) throws IOException {
+        try (ObjectStorage.Upload upload = to.create(name, bytes)) {
+            for (long at = 0; at < bytes; at += BUFFER_BYTES) {
+                ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, bytes - at));
+                from.read(at, buffer);
+                upload.write(buffer.flip());
+            }
+            upload.finish();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Use<T> {
+        T with(Catalog catalog) throws IOException;
+    }
+
+    private static <T> T fromAny(List<Catalog> catalogs, Use<T> use) throws IOException {
+        ObjectException failure = new DamagedObjectException("no other store has the catalog");
+        for (Catalog catalog : catalogs) {
+            try {
+                return use.with(catalog);
+            } catch (ObjectException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+}

@@ -1,0 +1,97 @@
+package org.scoutfs.archive.migrate;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Gatherers;
+import org.scoutfs.archive.catalog.CatalogCopier;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
+import org.scoutfs.archive.catalog.StateText;
+import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.segment.SegmentBytes;
+import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.FormerVersions;
+import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.transfer.OrderedRequests;
+
+/** Adds the objects of the present version to a store of an earlier one. */
+public final class Migration implements FormerVersions {
+    private static final int BATCH = 1000;
+
+    @Override
+    public ObjectStorage view(ObjectStorage storage, long storeId) {
+        return new FormerStore(storage, storeId);
+    }
+
+    @Override
+    public void migrate(ObjectStorage storage, long storeId) throws IOException {
+        try (FormerStore view = new FormerStore(storage, storeId)) {
+            for (FormerCatalog catalog : view.catalogs()) {
+                copySegments(catalog, storage);
+            }
+            // The note comes before the states, so that one which is not copied counts as missing.
+            view.expected().save(storage);
+            Set<String> present = new HashSet<>();
+            storage.forEach(CatalogState.FOLDER, object -> present.add(object.name()));
+            List<String> lacking = view.formerStates().stream()
+                    .filter(name -> !present.contains(name))
+                    .toList();
+            for (List<String> some :
+                    lacking.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
+                List<String> _ = OrderedRequests.all(storage.requestLink(), some, name -> {
+                    storage.put(name, view.get(name));
+                    return name;
+                });
+            }
+            ObjectStorage.Info table = view.formerTable();
+            if (table != null) {
+                CatalogCopier.copy(SegmentBytes.stored(view, table.name()), table.bytes(), storage, table.name());
+            }
+        }
+    }
+
+    private static void copySegments(FormerCatalog catalog, ObjectStorage storage) throws IOException {
+        if (catalog.folder().isEmpty()) {
+            return;
+        }
+        Set<String> present = new HashSet<>();
+        storage.forEach(Segment.FOLDER, object -> present.add(object.name()));
+        List<ObjectStorage.Info> inherited = new ArrayList<>();
+        storage.forEach(catalog.folder() + Segment.FOLDER, inherited::add);
+        for (ObjectStorage.Info segment : inherited) {
+            String name = segment.name().substring(catalog.folder().length());
+            if (!present.contains(name)) {
+                CatalogCopier.copy(SegmentBytes.stored(storage, segment.name()), segment.bytes(), storage, name);
+            }
+        }
+    }
+
+    @Override
+    public List<String> folders() {
+        return List.of("catalog/ended/", "catalog/states/", "moved/", "moves/", "retired/", "verified/");
+    }
+
+    @Override
+    public byte[] state(byte[] text, StoreHistory history, long storeId) throws IOException {
+        String name = new String(text, ISO_8859_1).lines().skip(1).findFirst().orElse("");
+        CatalogState former = FormerCatalog.parse(name, new HistoryId(0, storeId), 0);
+        if (former == null) {
+            return text;
+        }
+        // If the history is damaged, no earlier state is known to belong to the same one.
+        int begin = history.equals(StoreHistory.DAMAGED)
+                ? former.number()
+                : history.begins().stream()
+                        .filter(number -> number <= former.number())
+                        .reduce(0, Math::max);
+        return StateText.encode(
+                Objects.requireNonNull(FormerCatalog.parse(name, new HistoryId(begin, storeId), former.unixSeconds())),
+                StateText.decode(name, text, "a cartridge"));
+    }
+}

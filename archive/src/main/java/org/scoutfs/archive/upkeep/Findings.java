@@ -1,0 +1,343 @@
+package org.scoutfs.archive.upkeep;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.InodeSet;
+import org.scoutfs.archive.files.FileStatus;
+import org.scoutfs.archive.files.FileStatuses;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.record.GivenSum;
+import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.report.LocalTimes;
+import org.scoutfs.archive.rules.Exclusion;
+import org.scoutfs.archive.stage.MissingAgents;
+import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.store.VerifyState;
+import org.scoutfs.archive.upkeep.Rows.Row;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.common.value.ByteSizes;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+
+/**
+ * Counts and reports what one verification finds in one store, and keeps the notes and marks of damage. Damage is noted
+ * when it is found, and ends when all copies of its inode were found sound or were replaced. Not thread-safe.
+ */
+public final class Findings implements Fill.Outcomes, AutoCloseable {
+    /** How long a repair waits while nothing arrives from tape. A cartridge is then probably on a shelf. */
+    private static final long TAPE_HOURS = 2;
+
+    private final ArchiveContext context;
+    private final Volume volume;
+    private final ArchiveStore store;
+    private final AgentLog log;
+    private final boolean repair;
+    private final boolean writes;
+    private final MissingAgents agents;
+
+    /** The inodes that had notes when the verification began. */
+    private final Set<Long> noted;
+
+    /** The inodes that have a note or a mark. */
+    private final InodeSet suspects = new InodeSet();
+
+    /** The inodes with a copy that stays damaged, or that a suspect one was not read. */
+    private final InodeSet unsound = new InodeSet();
+
+    /** The copies to repair. */
+    final Rows damaged;
+
+    private VerifyState.Round counts;
+    private long sizeBytes;
+    private long repaired;
+    private long unarchived;
+    private long excluded;
+    private long wrongSums;
+    private long contradictions;
+    private long rewritten;
+    private long suspectMedia;
+    private long damagedStates;
+    private long arrivedNanos;
+
+    Findings(ArchiveContext context, ArchiveStore store, Wants wants, boolean repair) throws IOException {
+        this.context = context;
+        this.volume = context.volume();
+        this.store = store;
+        this.log = context.log();
+        this.repair = repair;
+        this.writes = Ownership.isOwner(volume, store);
+        this.agents = new MissingAgents(context.clock());
+        this.noted = writes ? store.damage().inos() : Set.of();
+        noted.stream().filter(DamageNotes::isOfFile).forEach(suspects::add);
+        this.damaged = new Rows(wants);
+        this.counts = new VerifyState.Round(context.nowSeconds());
+    }
+
+    Set<Long> noted() {
+        return noted;
+    }
+
+    boolean hadDamage(long ino) {
+        return suspects.contains(ino);
+    }
+
+    /** Examines what the records of files show without any copy being read. */
+    void examine(List<FileFacts> files, FileStatuses statuses) throws FsException {
+        List<Long> lacking = new ArrayList<>();
+        for (FileFacts file : files) {
+            FileStatus status = FileStatus.seenByUser(file);
+            ArchiveRecord own = status.current(store);
+            if (DamagedCopies.hasMark(file, store)) {
+                suspects.add(file.ino());
+            }
+            if (own != null) {
+                compareGivenSum(file, own);
+                compareWithFirstCopy(file, own);
+            } else if (status.hasContents()
+                    && status.offlineCopies().stream().noneMatch(record -> record.store() == store.id())) {
+                lacking.add(file.ino());
+            }
+        }
+        ArchiveSettings settings = context.stores().settings();
+        Set<Long> lost = settings.ids(KnownStore.State.LOST::equals);
+        for (FileStatus file : statuses.read(lacking)) {
+            if (file.state().offline() > 0
+                    && file.offlineCopies().stream()
+                            .allMatch(record -> lost.contains(record.store())
+                                    && context.stores().store(record.store()) == null)) {
+                counts = counts.plus(new VerifyState.Round(0, 0, 0, 0, 1));
+                log.problem(
+                        volume.name(file.ino()) + ": it is released, and no store in use has a record of its contents");
+            } else if (Exclusion.isMarked(file.facts(), store.id())
+                    || !file.rule().includes(store.id())) {
+                excluded++;
+            } else {
+                unarchived++;
+            }
+        }
+    }
+
+    /** Counts a file whose records cannot be read. */
+    void unreadable() {
+        counts = counts.plus(new VerifyState.Round(0, 0, 0, 0, 1));
+    }
+
+    /** Compares the sum that a record has just got with the one that a user has given. */
+    void compareGivenSum(ArchiveRecord record) throws FsException {
+        for (FileFacts file : volume.indexes().facts(List.of(record.object().ino()), false, (_, _) -> {})) {
+            compareGivenSum(file, record);
+        }
+    }
+
+    private void compareGivenSum(FileFacts file, ArchiveRecord record) {
+        String given = file.attribute(FileFacts.GIVEN_SUM);
+        if (GivenSum.differs(given, record)) {
+            wrongSums++;
+            log.problem(volume.name(file.ino()) + ": " + GivenSum.whyRejected(GivenSum.of(given), record.sha256()));
+        }
+    }
+
+    /**
+     * A copy whose sum differs from that of an older copy of its version was made of bytes that had decayed on disk.
+     */
+    private void compareWithFirstCopy(FileFacts file, ArchiveRecord own) {
+        ArchiveRecord.copies(file).stream()
+                .filter(other -> own.contradicts(other) && other.archivedSeconds() <= own.archivedSeconds())
+                .findFirst()
+                .ifPresent(first -> {
+                    contradictions++;
+                    unsound.add(file.ino());
+                    String text = volume.name(file.ino()) + ": its copy in " + store.location() + " has the SHA-256 "
+                            + own.sha256()
+                            + ", but the first copy of that version, in "
+                            + context.stores().shown(first.store()) + ", has " + first.sha256()
+                            + "; get the file from that store with 'scoutfs archive restore --path', and replace it";
+                    log.problem(text);
+                    if (writes) {
+                        DamagedCopies.noteOther(
+                                volume, store, new DamageNotes.Note(file.ino(), DamagedCopies.NO_PLACE, text));
+                    }
+                });
+    }
+
+    /** @param dataBytes the size of the copy without holes */
+    void sound(long size, long dataBytes) {
+        counts = counts.plus(new VerifyState.Round(0, 1, dataBytes, 0, 0));
+        sizeBytes += size;
+        log.progress("verified " + Counted.of(counts.copies(), "object") + ", " + ByteSizes.humanSpaced(sizeBytes));
+    }
+
+    /** @param changed null unless the server reports another checksum, as after a move to another bucket */
+    void compared(Row row, @Nullable ObjectException changed) {
+        if (changed == null) {
+            counts = counts.plus(new VerifyState.Round(0, 0, 0, 1, 0));
+        } else if (rewritten++ == 0) {
+            log.plain(String.valueOf(changed.getMessage()));
+        }
+        if (!store.layout().needsDrives()) {
+            unsound.add(row.want().ino());
+        }
+    }
+
+    void onSuspectMedium() {
+        suspectMedia++;
+    }
+
+    void damagedStates(long count) {
+        damagedStates += count;
+    }
+
+    /** Notes a copy that is missing or damaged, unless nothing wants it any more. */
+    void damaged(Row row) throws IOException {
+        ArchiveRecord record = row.record();
+        boolean own = record.store() == store.id();
+        if (row.want().state() == null
+                && own
+                && row.want().isPresent()
+                && DamagedCopies.isReplaced(volume, store, record)) {
+            return;
+        }
+        suspects.add(row.want().ino());
+        if (writes && own && row.want().isPresent()) {
+            DamagedCopies.note(volume, store, record, new DamagedObjectException(row.failure()));
+        } else if (writes) {
+            DamagedCopies.noteOther(
+                    volume,
+                    store,
+                    new DamageNotes.Note(row.want().ino(), record.location().toString(), describe(row)));
+        }
+        arrivedNanos = context.clock().nanoTime();
+        if (store.layout().needsDrives()) {
+            report(row, "; copies on tape are made anew by 'scoutfs tape repack'");
+        } else if (repair) {
+            damaged.add(row);
+        } else {
+            report(row, "");
+        }
+    }
+
+    private void report(Row row, String end) {
+        counts = counts.plus(new VerifyState.Round(0, 0, 0, 0, 1));
+        unsound.add(row.want().ino());
+        log.problem(describe(row) + end);
+    }
+
+    private String describe(Row row) {
+        CatalogState state = row.want().state();
+        long ino = row.want().ino();
+        // In another history, the inode number may have belonged to another file.
+        return (state == null
+                        ? volume.name(ino)
+                        : "inode " + Long.toUnsignedString(ino) + ", as the state of "
+                                + LocalTimes.text(state.unixSeconds()) + " has it")
+                + ": " + row.failure();
+    }
+
+    @Override
+    public void filled(Row row, boolean written) {
+        repaired++;
+        arrivedNanos = context.clock().nanoTime();
+        log.plain(describe(row) + (written ? "; made anew" : "; found in another object"));
+    }
+
+    @Override
+    public void failed(Row row, IOException why) {
+        report(row, "; not made anew: " + Reason.of(why));
+    }
+
+    @Override
+    public String whyNotWait(UnloadedException where) throws IOException {
+        String requested = "it was requested from " + where.medium() + ", but ";
+        if (agents.isMissing(Objects.requireNonNull(context.stores().store(where.store())))) {
+            return requested + "no agent runs on the host with the drives; start it, and repeat this command";
+        }
+        return context.clock().nanoTime() - arrivedNanos < TimeUnit.HOURS.toNanos(TAPE_HOURS)
+                ? ""
+                : requested + "no file has arrived for " + TAPE_HOURS
+                        + " hours; see 'scoutfs status', and repeat this command";
+    }
+
+    /**
+     * Removes the notes and marks that no longer hold.
+     *
+     * @param verified selects the inodes whose copies were read
+     * @param readPast whether those that the states need were among them
+     */
+    void clearNotes(LongPredicate verified, boolean readPast) throws IOException {
+        for (long ino = suspects.next(0); writes && ino != 0; ino = ino == -1 ? 0 : suspects.next(ino + 1)) {
+            if (verified.test(ino) && !unsound.contains(ino) && (readPast || !noted.contains(ino))) {
+                DamagedCopies.clear(volume, store, ino);
+            }
+        }
+    }
+
+    /** Returns what was found so far. The catalog is not included. */
+    public VerifyState.Round counts() {
+        return counts;
+    }
+
+    /** Returns the number of copies and states that are damaged or missing. */
+    public long damaged() {
+        return counts.damaged() + damagedStates + contradictions;
+    }
+
+    /** Returns the number of files whose given sum differs from that of their copy. */
+    public long wrongSums() {
+        return wrongSums;
+    }
+
+    /** Returns the number of files that wait for an agent to copy them into the store. */
+    public long unarchived() {
+        return unarchived;
+    }
+
+    /** Returns whether something was found damaged that a run with a repair would try to replace. */
+    public boolean mayRepairHelp() {
+        return !repair && (damagedStates > 0 || !store.layout().needsDrives() && counts.damaged() > 0);
+    }
+
+    public String summary() {
+        return "verified " + counts.copies() + " objects, " + sizeBytes + " bytes; damaged or missing "
+                + counts.damaged()
+                + "; not archived at their present version " + unarchived
+                + (repair ? "; made anew " + repaired : "")
+                + some("; left out by a rule ", excluded)
+                + some(
+                        store.layout().needsDrives()
+                                ? "; on tape, compared with the indexes "
+                                : "; cold, compared by checksum ",
+                        counts.cold())
+                + some(", on suspect cartridges ", suspectMedia)
+                + some("; with a wrong given sum ", wrongSums)
+                + some("; different from their first copy ", contradictions)
+                + some("; damaged states of the catalog ", damagedStates)
+                + some("; rewritten, not verified ", rewritten);
+    }
+
+    private static String some(String words, long count) {
+        return count == 0 ? "" : words + count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        damaged.close();
+    }
+}

@@ -1,0 +1,51 @@
+package org.scoutfs.archive.upkeep;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.common.value.ByteSizes;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+
+/** Tells an administrator which archived versions only a lost store had. */
+public final class LostVersions {
+    private LostVersions() {}
+
+    /** Reads the catalog in the remaining stores, and returns a sentence. */
+    public static String describe(long lost, ArchiveContext remaining) throws FsException, IOException {
+        StoreSet stores = remaining.stores();
+        ArchiveSettings settings = stores.settings();
+        Set<Long> gone = settings.ids(KnownStore.State.LOST::equals);
+        Past past = new Past(remaining.volume(), stores.all(), stores.host(), remaining.nowSeconds());
+        long[] found = {0, 0};
+        try (Wants wants = Wants.of(remaining, _ -> true)) {
+            past.read(0, wants);
+            wants.forEach(version -> {
+                // The copies of a retired store are in its heir.
+                List<Long> holders = version.stream()
+                        .map(want -> settings.store(want.record().store()))
+                        .map(known -> known == null
+                                ? 0
+                                : known.state() == KnownStore.State.RETIRED ? known.heir() : known.id())
+                        .toList();
+                if (holders.contains(lost)
+                        && gone.containsAll(holders)
+                        && version.stream().anyMatch(want -> want.kind() != Want.Kind.INTERIM)) {
+                    found[0]++;
+                    found[1] += version.getFirst().record().size();
+                }
+            });
+        }
+        String gap = !stores.missing().isEmpty()
+                ? Reason.of(stores.missing().getFirst().why())
+                : past.latest() == null ? "they have no state of this volume" : past.lost(0);
+        return "the states of the other stores name " + Counted.of(found[0], "archived version")
+                + " that only this store had" + (found[0] == 0 ? "" : ", with " + ByteSizes.humanSpaced(found[1]))
+                + (gap.isEmpty() ? "" : "; there may be more, since " + gap);
+    }
+}

@@ -1,0 +1,340 @@
+package org.scoutfs.archive.upkeep;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.catalog.HistoryId;
+import org.scoutfs.archive.catalog.StateWalk;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.CatalogMark;
+import org.scoutfs.archive.report.LocalTimes;
+import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.storage.LaterFormatException;
+import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+
+/**
+ * The states that any store has, and when each has ended. Not thread-safe.
+ *
+ * <p>A state describes the volume until the next one begins. Its time comes from an agent's clock, which may have been
+ * wrong. A time is implausible if it is in the future, well after a store received the state, or before the plausible
+ * time of an earlier state. Such a state counts as being as young as the next plausible one, and is never thinned out.
+ * No state counts as older than its object in the store that got it first.
+ */
+public final class Past {
+    /** What an administrator can do about states that are missing or damaged. */
+    public static final String LOST_ADVICE =
+            "Put lost states back from a copy of the store. Prune removes nothing until they are back, are older than"
+                    + " keep-past, or are given up with 'scoutfs archive prune --discard-lost-states'";
+
+    private static final long HOUR = TimeUnit.HOURS.toSeconds(1);
+    private static final long DAY = 24 * HOUR;
+    private static final long MONTH = 30 * DAY;
+
+    private final List<Catalog> catalogs = new ArrayList<>();
+    private final List<ArchiveStore> stores;
+    private final ExpectedStates expected = new ExpectedStates();
+    private final SortedMap<HistoryId, BitSet> missing;
+    private final @Nullable CatalogMark mark;
+
+    /** Each state, with the Unix time at which it has surely begun. */
+    private final NavigableMap<CatalogState, Long> begins = new TreeMap<>();
+
+    private final Map<CatalogState, Long> ends = new HashMap<>();
+
+    /** The states that are not the last of their hour, or after a month of their day. */
+    private final Set<CatalogState> dense = new HashSet<>();
+
+    /** What {@link #read} has found. */
+    private final SortedMap<CatalogState, ObjectException> damaged = new TreeMap<>();
+
+    private final Set<CatalogState> thinned = new HashSet<>();
+    private final Set<String> segments = new HashSet<>();
+
+    /** Decides whether a state may be thinned out, after the walk has found nothing that ends with it. */
+    @FunctionalInterface
+    interface Thinning {
+        Thinning NEVER = (_, _, _, _) -> false;
+
+        boolean allows(CatalogState state, CatalogLookup own, CatalogState next, CatalogLookup later)
+                throws FsException, IOException;
+    }
+
+    /** Lists the states of some stores. The volume may be null. */
+    public Past(@Nullable Volume volume, List<ArchiveStore> stores, Host host, long now)
+            throws FsException, IOException {
+        this.stores = stores;
+        // Agents add states and prune removes them meanwhile, so the notes are read before and after the listings.
+        mark = volume == null ? null : CatalogMark.read(volume);
+        if (mark != null && mark.number() >= 0) {
+            expected.expect(mark.history(), mark.number());
+        }
+        for (ArchiveStore store : stores) {
+            expected.add(store.catalogStorage());
+        }
+        Map<HistoryId, Integer> reached = expected.reached();
+        NavigableMap<CatalogState, Long> stored = new TreeMap<>();
+        for (ArchiveStore store : stores.stream()
+                .sorted(Comparator.comparing(one -> one.storage().isRemote()))
+                .toList()) {
+            catalogs.add(Catalog.of(store, host));
+            catalogs.getLast().storedTimes().forEach((state, seconds) -> stored.merge(state, seconds, Math::min));
+            expected.add(store.catalogStorage());
+            store.checkPresent();
+        }
+        missing = expected.missing(reached, stored.keySet());
+        List<List<CatalogState>> histories = Catalog.histories(stored.keySet());
+        histories.forEach(history -> date(history, stored, now));
+        for (List<CatalogState> history : histories) {
+            CatalogState last = history.getLast();
+            ends.put(last, isCurrent(last) ? Long.MAX_VALUE : beginAfter(last));
+        }
+    }
+
+    private void date(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
+        Set<CatalogState> plausible = new HashSet<>();
+        long time = 0;
+        for (CatalogState state : history) {
+            if (state.unixSeconds() >= time
+                    && state.unixSeconds() <= Math.min(now, stored.getOrDefault(state, 0L) + HOUR)) {
+                plausible.add(state);
+                time = state.unixSeconds();
+            }
+        }
+        time = now;
+        CatalogState next = null;
+        for (CatalogState state : history.reversed()) {
+            if (next != null) {
+                long end = Math.max(time, stored.getOrDefault(next, now));
+                long unit = now - end < MONTH ? HOUR : DAY;
+                ends.put(state, end);
+                if (now - end >= DAY
+                        && plausible.containsAll(List.of(state, next))
+                        && state.unixSeconds() / unit == time / unit) {
+                    dense.add(state);
+                }
+            }
+            time = plausible.contains(state) ? state.unixSeconds() : time;
+            begins.put(state, Math.max(time, stored.getOrDefault(state, now)));
+            next = state;
+        }
+    }
+
+    private boolean isCurrent(CatalogState state) {
+        return mark != null && mark.history().equals(state.history());
+    }
+
+    private long beginAfter(CatalogState state) {
+        return begins.tailMap(state, false).entrySet().stream()
+                .filter(later -> later.getKey().follows(state))
+                .mapToLong(Map.Entry::getValue)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    List<ArchiveStore> stores() {
+        return stores;
+    }
+
+    /** Returns the copies of the catalog, the cheapest to read first. */
+    List<Catalog> catalogs() {
+        return catalogs;
+    }
+
+    /** Returns the Unix time until which a state describes the volume. */
+    long endOf(CatalogState state) {
+        return ends.getOrDefault(state, Long.MAX_VALUE);
+    }
+
+    /** Returns the states that describe a moment after a Unix time. */
+    NavigableSet<CatalogState> after(long cutOff) {
+        return begins.keySet().stream()
+                .filter(state -> endOf(state) > cutOff)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the state to which the volume's changes are added; null if the volume's history has none. */
+    @Nullable
+    CatalogState latest() {
+        return begins.descendingKeySet().stream()
+                .filter(this::isCurrent)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether a prune has begun to delete a state, or has given it up. */
+    boolean isDropped(CatalogState state) {
+        return expected.isDropped(state);
+    }
+
+    /** Returns the numbers of a history that the note of any store has dropped. */
+    BitSet dropped(HistoryId history) {
+        return expected.dropped(history);
+    }
+
+    /** Adds what the states after a cut-off want. */
+    public void read(long cutOff, Wants wants) throws FsException, IOException {
+        read(cutOff, wants, Thinning.NEVER);
+    }
+
+    void read(long cutOff, Wants wants, Thinning thinning) throws FsException, IOException {
+        new StateWalk(catalogs, new StateWalk.Visitor() {
+                    private Map.@Nullable Entry<CatalogState, CatalogLookup> next;
+                    private boolean somethingEnds;
+
+                    @Override
+                    public void inode(CatalogState state, long ino, CatalogInode inode, @Nullable CatalogLookup later)
+                            throws FsException, IOException {
+                        wants.add(state, ino, inode);
+                        if (!somethingEnds && dense.contains(state) && !thinning.equals(Thinning.NEVER)) {
+                            somethingEnds = hasEnded(ino, inode, later == null ? null : later.inode(ino));
+                        }
+                    }
+
+                    @Override
+                    public void read(CatalogState state, CatalogLookup lookup) throws FsException, IOException {
+                        if (dense.contains(state)
+                                && !somethingEnds
+                                && next != null
+                                && thinning.allows(state, lookup, next.getKey(), next.getValue())) {
+                            thinned.add(state);
+                        } else {
+                            lookup.segments().forEach(segment -> segments.add(segment.name()));
+                        }
+                        next = state.thinned() ? next : Map.entry(state, lookup);
+                        somethingEnds = false;
+                    }
+
+                    @Override
+                    public void failed(CatalogState state, ObjectException why) {
+                        damaged.put(state, why);
+                    }
+                })
+                .run(after(cutOff));
+    }
+
+    /**
+     * Returns whether an inode is gone from the next state, or has lost a copy, or the contents that it had a copy of.
+     */
+    private static boolean hasEnded(long ino, CatalogInode was, @Nullable CatalogInode is) {
+        if (is == null) {
+            return true;
+        }
+        Set<ObjectName> left = ArchiveRecord.valid(ino, is).keySet().stream()
+                .map(ArchiveRecord::object)
+                .collect(Collectors.toSet());
+        return ArchiveRecord.valid(ino, was).keySet().stream()
+                .anyMatch(record -> !left.contains(record.object())
+                        || record.covers(was.item())
+                                && was.item().dataVersion() != is.item().dataVersion());
+    }
+
+    /** Returns whether a state is not needed for the past after a cut-off. Call it after {@link #read}. */
+    boolean isSpare(CatalogState state, long cutOff) {
+        return endOf(state) <= cutOff || thinned.contains(state) || damaged.containsKey(state) && isDropped(state);
+    }
+
+    /** Returns whether a state that {@link #read} has kept has a segment. */
+    boolean needsSegment(String name) {
+        return segments.contains(name);
+    }
+
+    /** Returns a sentence about the states after a cut-off that no store has or can read; empty if there are none. */
+    public String lost(long cutOff) {
+        SortedMap<HistoryId, BitSet> gaps = missing(missing, cutOff);
+        if (!gaps.isEmpty()) {
+            return ExpectedStates.describe(
+                    gaps, catalogs.stream().map(Catalog::location).collect(Collectors.joining(" and ")));
+        }
+        return damaged.entrySet().stream()
+                .filter(state -> endOf(state.getKey()) > cutOff && !isDropped(state.getKey()))
+                .map(state -> "the state of " + LocalTimes.text(state.getKey().unixSeconds()) + " cannot be read ("
+                        + state.getValue().getMessage() + ")")
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns those of some missing states that may describe a moment after a cut-off. */
+    SortedMap<HistoryId, BitSet> missing(SortedMap<HistoryId, BitSet> all, long cutOff) {
+        SortedMap<HistoryId, BitSet> left = new TreeMap<>();
+        all.forEach((history, numbers) -> numbers.stream()
+                .filter(number -> beginAfter(new CatalogState(history, 0, number, 0, 0)) > cutOff)
+                .forEach(number ->
+                        left.computeIfAbsent(history, _ -> new BitSet()).set(number)));
+        return left;
+    }
+
+    /** Returns whether the latest state of the volume is missing, or {@link #read} has found it damaged. */
+    boolean lacksLatest() {
+        CatalogState latest = latest();
+        return mark != null
+                && mark.number() >= 0
+                && (latest == null
+                        || damaged.containsKey(latest)
+                        || missing.getOrDefault(mark.history(), new BitSet()).length() > latest.number());
+    }
+
+    /** Gives up the states that are missing or damaged. Those that are only cold, or of a later format, stay. */
+    void discardLost() {
+        missing.forEach(expected::drop);
+        missing.clear();
+        damaged.forEach((state, why) -> {
+            if (why instanceof DamagedObjectException && !(why instanceof LaterFormatException)) {
+                drop(state);
+            }
+        });
+    }
+
+    /** Stops expecting a state. That lasts once it is {@linkplain #saveNote saved}. */
+    void drop(CatalogState state) {
+        expected.drop(state);
+    }
+
+    /** Writes into a store which states are expected. Missing ones that have ended by a cut-off no longer are. */
+    void saveNote(ArchiveStore store, long cutOff) throws IOException {
+        SortedMap<HistoryId, BitSet> unexpired = missing(missing, cutOff);
+        expected.dropOthers(begins.keySet(), unexpired);
+        expected.save(store.storage());
+    }
+
+    /** Returns the states that a cut-off gives up, as words that complete "it loses ..."; empty if there are none. */
+    public String expiring(long cutOff) throws IOException {
+        LongSummaryStatistics times = begins.keySet().stream()
+                .filter(state -> endOf(state) <= cutOff)
+                .mapToLong(CatalogState::unixSeconds)
+                .summaryStatistics();
+        if (times.getCount() == 0 && !missing.isEmpty()) {
+            throw new IOException(
+                    ExpectedStates.describe(missing, catalogs.getFirst().location()));
+        }
+        return times.getCount() == 0
+                ? ""
+                : Counted.of(times.getCount(), "state") + " from " + LocalTimes.text(times.getMin()) + " to "
+                        + LocalTimes.text(times.getMax()) + ", with the removed and overwritten files of that time";
+    }
+}

@@ -1,0 +1,106 @@
+package org.scoutfs.archive.upkeep;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.status.ProtectionCheck;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.VerifyState;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+
+/**
+ * The upkeep that an agent does by itself: it verifies and repairs each store once a day, and prunes once a week. The
+ * stores say when that was last done, so any agent can take over, and a command counts too. Not thread-safe.
+ */
+public final class Schedule {
+    private static final long VERIFY_SECONDS = TimeUnit.DAYS.toSeconds(1);
+    private static final long LOOK_SECONDS = TimeUnit.HOURS.toSeconds(1);
+    private static final long PRUNE_SECONDS = TimeUnit.DAYS.toSeconds(7);
+
+    private final ArchiveContext context;
+
+    /** When this agent last began each job. A store may take no note of that. */
+    private final Map<ArchiveStore, Long> verified = new HashMap<>();
+
+    private long pruned;
+
+    /** The Unix time of the next look at the stores. Requests may be billed, so there is one an hour. */
+    private long nextSeconds;
+
+    public Schedule(ArchiveContext context) {
+        this.context = context;
+    }
+
+    /** Does what is due. */
+    public void step() throws FsException, IOException, InterruptedException {
+        Volume volume = context.volume();
+        long now = context.nowSeconds();
+        if (now < nextSeconds && nextSeconds - now <= LOOK_SECONDS) {
+            return;
+        }
+        nextSeconds = now + LOOK_SECONDS;
+        ArchiveSettings settings = ArchiveSettings.read(volume);
+        List<ArchiveStore> stores = new ArrayList<>(context.stores().targets(volume));
+        stores.retainAll(context.stores().answering());
+        Map<ArchiveStore, Verification.Options> due = new LinkedHashMap<>();
+        boolean prunes = false;
+        for (ArchiveStore store : stores) {
+            VerifyState state = VerifyState.read(store.storage());
+            PruneState last = PruneState.read(store.storage());
+            if (isDue(state == null ? 0 : state.activeSeconds(), VERIFY_SECONDS, now)
+                    && isDue(verified.getOrDefault(store, 0L), VERIFY_SECONDS, now)
+                    && History.whyBroken(volume, store) == null) {
+                due.put(store, new Verification.Options(true, false, Verification.Budget.of(settings, store)));
+                verified.put(store, now);
+            }
+            prunes |=
+                    isDue(Math.max(state == null ? now : state.firstSeconds(), last.doneSeconds()), PRUNE_SECONDS, now);
+        }
+        if (!due.isEmpty()) {
+            verify(due);
+        }
+        // A prune that has failed is tried again each day.
+        if (prunes && isDue(pruned, VERIFY_SECONDS, now)) {
+            pruned = now;
+            new Prune(context, Prune.Options.USUAL)
+                    .run(stores)
+                    .forEach((store, result) ->
+                            context.log().info("pruned " + store.location() + ": " + result.summary(false)));
+        }
+    }
+
+    /** A time in the future was that of a wrong clock. */
+    private static boolean isDue(long last, long every, long now) {
+        return Math.abs(now - last) >= every;
+    }
+
+    private void verify(Map<ArchiveStore, Verification.Options> stores)
+            throws FsException, IOException, InterruptedException {
+        for (ArchiveStore store : stores.keySet()) {
+            ProtectionCheck.repeat(context.volume(), store, context.nowSeconds(), context.log());
+        }
+        new Verification(context).run(stores, null, new Verification.Results() {
+            @Override
+            public void verified(ArchiveStore store, Findings findings, boolean isRoundComplete) {
+                context.log().info(store.location() + ": " + findings.summary());
+            }
+
+            @Override
+            public void failed(ArchiveStore store, IOException why) throws IOException {
+                Verification.requireRunning(context);
+                verified.remove(store);
+                context.log().problem("cannot verify " + store.location() + ", will try again: " + Reason.of(why));
+            }
+        });
+    }
+}

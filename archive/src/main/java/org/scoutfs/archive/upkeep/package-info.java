@@ -1,0 +1,27 @@
+/**
+ * The upkeep of the stores: one join of what is wanted with what is held, and the jobs that act on its rows
+ * (docs/dev/archive-design.md). Agents may run meanwhile.
+ *
+ * <pre>
+ * Past           the states of all stores, and when each has ended
+ * Wants          the versions that files and kept states name, sorted by name
+ * Promise        which of those one store keeps, and which it must have
+ * Join           where that store has each, and which it lacks
+ *
+ * Verification   reads the copies (CopyScan), and gives the missing and damaged ones to Fill
+ * Retirement     has Fill give the heir all that the old store holds
+ * Prune          condemns what is spare (Sweep), and deletes what was condemned days ago (Condemned)
+ * Schedule       says when an agent does these
+ * </pre>
+ *
+ * <p>Only prune takes locks, because all else only adds objects. Each of its deletions has to pass
+ * {@link org.scoutfs.archive.gate.Gate}, which believes nothing of the join. The volume is synced before a deletion, so
+ * that a power failure cannot revive a record that prune saw as gone.
+ *
+ * <p>Wants and rows are sorted in temporary files, about 300 bytes for each copy. One thread makes all decisions. Time
+ * and randomness come from the host.
+ */
+@NullMarked
+package org.scoutfs.archive.upkeep;
+
+import org.jspecify.annotations.NullMarked;

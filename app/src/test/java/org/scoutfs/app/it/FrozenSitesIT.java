@@ -150,6 +150,21 @@ class FrozenSitesIT {
         readWhole("dir/1");
     }
 
+    @Test
+    void storesEightWhoseCatalogsDiffer() throws Exception {
+        unpack("mixed-f48882aa");
+        store("packed", 8);
+        store("loose", 8);
+        readWhole("dir/1", "holes", "healed", "inherited/stays", "only/stays");
+    }
+
+    @Test
+    void storeEightThatHasGivenUpACopy() throws Exception {
+        unpack("full-f48882aa");
+        store("store", 8);
+        readWhole("dir/1");
+    }
+
     private void upgradeAndReadWhole() throws Exception {
         try (TestVolume volume = mount()) {
             InProcess.Result refused = InProcess.run("archive", "run", "--once", "-p", top().toString());

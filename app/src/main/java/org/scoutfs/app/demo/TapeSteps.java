@@ -3,9 +3,8 @@ package org.scoutfs.app.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import org.scoutfs.app.mount.ClassPath;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
 import org.scoutfs.error.FsException;
@@ -80,14 +79,7 @@ final class TapeSteps {
 
     private Process start(ProcessBuilder.Redirect output, String... words) throws IOException {
         tour.say("$ scoutfs %s%s", String.join(" ", words), output.file() == null ? "" : " &");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "org.scoutfs.app.Main"));
+        List<String> command = ClassPath.scoutfs("-XX:TieredStopAtLevel=1");
         command.addAll(List.of(words));
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output);

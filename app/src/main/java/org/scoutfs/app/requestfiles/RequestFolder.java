@@ -48,17 +48,14 @@ final class RequestFolder implements AutoCloseable {
     private record Found(String name, long ino, int uid, Instant changed) {}
 
     private final Path folder;
-    private final String main;
     private final Consumer<String> log;
     private final Instant started = Instant.now();
     private final Map<Found, RequestProcess> running = new HashMap<>();
     private final Map<Integer, Instant> lastStarts = new HashMap<>();
     private final Set<Found> skipped = new HashSet<>();
 
-    /** @param main the class that starts this program */
-    RequestFolder(Path folder, String main, Consumer<String> log) throws FsException, IOException {
+    RequestFolder(Path folder, Consumer<String> log) throws FsException, IOException {
         this.folder = folder.toRealPath();
-        this.main = main;
         this.log = log;
         String shown = "'" + ShownText.of(NameText.of(folder)) + "'";
         new MountedVolume(NameText.of(this.folder)).close();
@@ -92,7 +89,7 @@ final class RequestFolder implements AutoCloseable {
                 lastStarts.put(request.uid, now);
                 running.put(
                         request,
-                        new RequestProcess(main, folder, request.name, request.uid, request.changed.isBefore(started)));
+                        new RequestProcess(folder, request.name, request.uid, request.changed.isBefore(started)));
             }
         }
     }

@@ -35,7 +35,6 @@ final class RequestProcess {
     /** For an owner whom this host does not know. The group of the file may be one that the owner is not in. */
     private static final List<String> NO_GROUPS = List.of("--regid=65534", "--clear-groups");
 
-    private final String main;
     private final Path folder;
     private final String name;
     private final String user;
@@ -45,8 +44,7 @@ final class RequestProcess {
     private boolean begun;
 
     /** @param early the request was there before the service started */
-    RequestProcess(String main, Path folder, String name, int uid, boolean early) throws IOException {
-        this.main = main;
+    RequestProcess(Path folder, String name, int uid, boolean early) throws IOException {
         this.folder = folder;
         this.name = name;
         this.user = Integer.toUnsignedString(uid);
@@ -62,19 +60,8 @@ final class RequestProcess {
         words.addAll(groups);
         // The user, and not root, enters the directory in which paths begin.
         words.addAll(List.of("sh", "-c", "cd -- \"$0/..\" && exec \"$@\"", NameText.of(folder)));
-        words.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                ClassPath.ofCommand(),
-                main,
-                "archive",
-                "requests",
-                ANSWER + "=" + name));
+        words.addAll(ClassPath.scoutfs("-Xmx256m", "-XX:TieredStopAtLevel=1"));
+        words.addAll(List.of("archive", "requests", ANSWER + "=" + name));
         if (early) {
             words.add(EARLY);
         }

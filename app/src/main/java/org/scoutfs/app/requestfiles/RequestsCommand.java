@@ -47,13 +47,13 @@ public final class RequestsCommand extends CommandWithHelp implements Callable<I
 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
-        Object main = commandLine().getCommandSpec().root().userObject();
         if (answer != null) {
+            Object main = commandLine().getCommandSpec().root().userObject();
             RequestFile.answer(folder, answer, early, (CommandLines) main);
             return 0;
         }
         CountDownLatch stop = new CountDownLatch(1);
-        try (RequestFolder requests = new RequestFolder(folder, main.getClass().getName(), this::log)) {
+        try (RequestFolder requests = new RequestFolder(folder, this::log)) {
             Signals.on("INT", stop::countDown);
             Signals.on("TERM", stop::countDown);
             log("serving " + ShownText.of(NameText.of(folder)));

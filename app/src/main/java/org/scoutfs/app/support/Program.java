@@ -3,7 +3,6 @@ package org.scoutfs.app.support;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.app.mount.ClassPath;
@@ -31,11 +30,9 @@ record Program(String text, int exitCode) {
         }
     }
 
-    /** A command line of this program; {@code main} is the class that a launcher starts. */
-    static List<String> scoutfs(String main, List<String> words) {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(
-                java, "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED", "-cp", ClassPath.ofCommand(), main));
+    /** Returns a command line of this program. */
+    static List<String> scoutfs(List<String> words) {
+        List<String> command = ClassPath.scoutfs();
         command.addAll(words);
         return command;
     }

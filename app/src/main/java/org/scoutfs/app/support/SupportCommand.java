@@ -170,9 +170,8 @@ public final class SupportCommand extends WatchCommand {
 
     /** What a command of this program prints, in a process of its own: whatever it waits for, it can be ended. */
     private Part command(String file, long limitMs, List<String> words) {
-        String main = commandLine().getParent().getCommand().getClass().getName();
         return new Part("scoutfs " + words.getFirst(), limitMs + HostParts.LIMIT_MS, to -> {
-            Program program = Program.run(limitMs, Program.scoutfs(main, words));
+            Program program = Program.run(limitMs, Program.scoutfs(words));
             boolean ended = program.exitCode() >= 0;
             to.add(file, program.text() + (ended ? "exit code " + program.exitCode() + "\n" : ""));
             if (!ended) {

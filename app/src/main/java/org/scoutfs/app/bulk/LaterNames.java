@@ -40,14 +40,7 @@ final class LaterNames implements AutoCloseable {
         this.report = report;
         this.notes = notes;
         String path = mode.aside();
-        try {
-            this.aside = path == null ? -1 : calls.openDirectory(Calls.HERE, NameText.encode(path + "/"));
-        } catch (FsException e) {
-            throw new FsException(
-                    e.errno(),
-                    "cannot open the directory '" + path + "': " + e.errno().text(),
-                    e);
-        }
+        this.aside = path == null ? -1 : RestoredTree.openDirectory(calls, path);
         for (String up = "."; aside >= 0 && !isOnTheWay(calls.stat(aside, NameText.encode(up))); up += "/..") {
             wayAside.add(calls.stat(aside, NameText.encode(up)));
         }

@@ -100,16 +100,19 @@ final class RestoredTree implements AutoCloseable {
         this.report = report;
         this.notes = notes;
         this.cold = cold;
-        try {
-            this.top = calls.openDirectory(Calls.HERE, NameText.encode(into + "/"));
-        } catch (FsException e) {
-            throw new FsException(
-                    e.errno(),
-                    "cannot open the directory '" + into + "': " + e.errno().text(),
-                    e);
-        }
+        this.top = openDirectory(calls, into);
         this.later = new LaterNames(calls, top, into, mode, report, notes);
         this.retained = new RetainedFiles(calls, top, path -> notes.accept(NameNote.RETENTION, into + "/" + path));
+    }
+
+    /** Opens a directory that the user has named. */
+    static int openDirectory(Calls calls, String path) throws FsException {
+        try {
+            return calls.openDirectory(Calls.HERE, NameText.encode(path + "/"));
+        } catch (FsException e) {
+            String reason = e.errno().text();
+            throw new FsException(e.errno(), "cannot open the directory '" + path + "': " + reason, e);
+        }
     }
 
     /** Restores an inode, and all that is in it, under this name. Without a name, only what is in it. */

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.app.mount.ClassPath;
 import org.scoutfs.common.system.ProcessText;
 import org.scoutfs.libc.NameText;
 
@@ -28,13 +27,6 @@ record Program(String text, int exitCode) {
         } finally {
             Files.deleteIfExists(out);
         }
-    }
-
-    /** Returns a command line of this program. */
-    static List<String> scoutfs(List<String> words) {
-        List<String> command = ClassPath.scoutfs();
-        command.addAll(words);
-        return command;
     }
 
     /** The last part of a file that may be large. */

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.WatchCommand;
+import org.scoutfs.app.mount.ClassPath;
 import org.scoutfs.app.support.SupportArchive.Part;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountReader;
@@ -170,8 +171,10 @@ public final class SupportCommand extends WatchCommand {
 
     /** What a command of this program prints, in a process of its own: whatever it waits for, it can be ended. */
     private Part command(String file, long limitMs, List<String> words) {
+        List<String> command = ClassPath.scoutfs();
+        command.addAll(words);
         return new Part("scoutfs " + words.getFirst(), limitMs + HostParts.LIMIT_MS, to -> {
-            Program program = Program.run(limitMs, Program.scoutfs(words));
+            Program program = Program.run(limitMs, command);
             boolean ended = program.exitCode() >= 0;
             to.add(file, program.text() + (ended ? "exit code " + program.exitCode() + "\n" : ""));
             if (!ended) {

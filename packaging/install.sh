@@ -69,6 +69,8 @@ sed -i "s|/usr/libexec|$prefix/libexec|" "$agent"/fence-*
 for unit in "$root"/packaging/scoutfs-*.{service,timer} "$root"/packaging/monitoring/scoutfs-*.service; do
     sed "s|/usr/|$prefix/|g" "$unit" > "$dest/lib/systemd/system/${unit##*/}"
 done
+# Earlier versions had these units.
+rm -f -- "$dest"/lib/systemd/system/scoutfs-scrub@.{service,timer} "$etc"/systemd/system/*.wants/scoutfs-scrub@*.timer
 # Installed pages may have names that are no longer used.
 rm -f -- "$dest"/share/doc/scoutfs/*.md
 install -m 644 "$root"/docs/*.* "$dest/share/doc/scoutfs/"

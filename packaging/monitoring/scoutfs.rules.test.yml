@@ -427,8 +427,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, fsid: "1", subject: contents}
             exp_annotations:
-              summary: "Volume 1: the last scrub could not go on (contents)"
-              description: "Remove the cause, and run 'scoutfs scrub' again: it goes on where it was."
+              summary: "Volume 1: the scrub has failed or stopped (contents)"
+              description: "Remove the cause, and run 'scoutfs scrub' on that host: it goes on where it was."
 
   - name: what a daemon reports by itself, until it takes it back
     interval: 4s

@@ -561,8 +561,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Volume {{ $labels.fsid }}: the last scrub could not go on ({{ $labels.subject }})"
-          description: "Remove the cause, and run 'scoutfs scrub' again: it goes on where it was."
+          summary: "Volume {{ $labels.fsid }}: the scrub has failed or stopped ({{ $labels.subject }})"
+          description: "Remove the cause, and run 'scoutfs scrub' on that host: it goes on where it was."
 
       - alert: ScoutfsCorruption
         expr: scoutfs_corruptions_total > 0

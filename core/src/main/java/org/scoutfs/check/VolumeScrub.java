@@ -85,7 +85,6 @@ public final class VolumeScrub implements AutoCloseable {
 
     private final Host host;
     private final int leaves;
-    private final Pace pace;
     private final BlockDevice meta;
     private final BlockDevice data;
     private final MetaDevice device;
@@ -100,18 +99,17 @@ public final class VolumeScrub implements AutoCloseable {
     /**
      * @param meta must not come from a cache that does not see what other hosts write; stays the caller's
      * @param data as {@code meta}; only its super block is read
-     * @param bytesPerSecond how much metadata may be read in the long run
+     * @param pace counts and limits what is read of the metadata device
      * @throws FsException EIO if there is no sound super block
      */
-    public VolumeScrub(Host host, BlockDevice meta, BlockDevice data, long bytesPerSecond) throws FsException {
-        this(host, meta, data, bytesPerSecond, LEAVES);
+    public VolumeScrub(Host host, BlockDevice meta, BlockDevice data, Pace pace) throws FsException {
+        this(host, meta, data, pace, LEAVES);
     }
 
     /** @param leaves how much of each tree is read at a time */
-    VolumeScrub(Host host, BlockDevice meta, BlockDevice data, long bytesPerSecond, int leaves) throws FsException {
+    VolumeScrub(Host host, BlockDevice meta, BlockDevice data, Pace pace, int leaves) throws FsException {
         this.leaves = leaves;
         this.host = host;
-        this.pace = new Pace(host.clock(), bytesPerSecond);
         this.meta = new PacedDevice(meta, pace);
         this.data = data;
         this.device = new MetaDevice(this.meta, host, IO_THREADS);
@@ -134,11 +132,6 @@ public final class VolumeScrub implements AutoCloseable {
         cache.onUnreadable((ref, why) -> unreadable.put(ref, String.valueOf(why.getMessage())));
     }
 
-    /** Bytes of metadata read so far. */
-    public long readBytes() {
-        return pace.bytes();
-    }
-
     /** About how many bytes of metadata were in use at the beginning. */
     public long usedBytes() {
         return usedBytes;
@@ -147,11 +140,6 @@ public final class VolumeScrub implements AutoCloseable {
     /** How often a piece had to be read again because blocks of it had been used again. */
     public long repeats() {
         return repeats;
-    }
-
-    /** Waits until the device has had enough time for others. */
-    public void rest() throws InterruptedException {
-        pace.rest();
     }
 
     /**

@@ -24,6 +24,7 @@ public enum MountOption {
     MAX_FILE_LOCKS(ServerOptions.DEFAULT_MAX_FILE_LOCKS, 1_000, 100_000_000, false, true, false),
     ORPHAN_SCAN_DELAY_MS(10_000, 100, 60_000, true, true, false),
     QUORUM_HEARTBEAT_TIMEOUT_MS(QuorumAgent.DEFAULT_HEARTBEAT_TIMEOUT_MS, 2_000, 60_000, false, true, false),
+    SCRUB_RATE(32L << 20, 0, 1L << 40, false, true, true),
     SLOW_OPERATION_MS(3_000, 0, 86_400_000, false, true, false),
     QUORUM_SLOT_NR(-1, 0, 14, true, false, false),
     TCP_KEEPALIVE_TIMEOUT_MS(24_000, 3_001, Integer.MAX_VALUE, true, false, false),
@@ -70,7 +71,7 @@ public enum MountOption {
     }
 
     private String text(long value) {
-        int suffix = bytes ? Math.min(SUFFIXES.length(), Long.numberOfTrailingZeros(value) / 10) : 0;
+        int suffix = bytes && value != 0 ? Math.min(SUFFIXES.length(), Long.numberOfTrailingZeros(value) / 10) : 0;
         return (value >> 10 * suffix) + (suffix == 0 ? "" : SUFFIXES.substring(suffix - 1, suffix));
     }
 

@@ -16,6 +16,7 @@ import org.scoutfs.format.MkfsParameters;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.Pace;
 import org.scoutfs.image.MetadataImage;
 
 /** A metadata device as a trillion files need it: its block numbers do not fit into an int. */
@@ -72,7 +73,7 @@ class LargeDeviceTest {
     private List<String> scrub() throws Exception {
         List<String> problems = new ArrayList<>();
         try (Host host = Host.system();
-                VolumeScrub scrub = new VolumeScrub(host, meta, data, 1L << 30)) {
+                VolumeScrub scrub = new VolumeScrub(host, meta, data, new Pace(host.clock(), 1L << 30))) {
             for (ScrubPlace at = ScrubPlace.START; !at.isDone(); ) {
                 VolumeScrub.Piece piece = scrub.read(at);
                 problems.addAll(piece.problems());

@@ -19,6 +19,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.Pace;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOptions;
 import org.scoutfs.vfs.Vfs;
@@ -97,7 +98,11 @@ class ScrubOfBusyVolumeTest {
     private long scrub(Host host, SmallVolume volume, long damaged) throws Exception {
         Set<String> problems = new HashSet<>();
         try (VolumeScrub scrub = new VolumeScrub(
-                host, new Reused(host, volume.meta(), damaged), volume.data(), 1L << 30, 1 + random.nextInt(3))) {
+                host,
+                new Reused(host, volume.meta(), damaged),
+                volume.data(),
+                new Pace(host.clock(), 1L << 30),
+                1 + random.nextInt(3))) {
             for (ScrubPlace at = ScrubPlace.START; !at.isDone(); ) {
                 VolumeScrub.Piece piece = scrub.read(at);
                 problems.addAll(piece.problems());

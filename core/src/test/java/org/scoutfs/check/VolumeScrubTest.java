@@ -17,6 +17,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.VolumeLayout;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.Pace;
 import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.Vfs;
 
@@ -67,7 +68,8 @@ class VolumeScrubTest {
 
     private static Set<String> scrub(SmallVolume scrubbed, int leaves) throws Exception {
         Set<String> problems = new LinkedHashSet<>();
-        try (VolumeScrub scrub = new VolumeScrub(host, scrubbed.meta(), scrubbed.data(), RATE, leaves)) {
+        try (VolumeScrub scrub =
+                new VolumeScrub(host, scrubbed.meta(), scrubbed.data(), new Pace(host.clock(), RATE), leaves)) {
             for (ScrubPlace at = ScrubPlace.START; !at.isDone(); ) {
                 VolumeScrub.Piece piece = scrub.read(at);
                 assertThat(piece.settled()).isTrue();

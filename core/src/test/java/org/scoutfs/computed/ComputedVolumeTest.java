@@ -21,6 +21,7 @@ import org.scoutfs.format.Zones;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.Pace;
 import org.scoutfs.vfs.ArchiveQueries;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.Vfs;
@@ -86,14 +87,16 @@ class ComputedVolumeTest {
     void aScrubFindsNothingInPiecesOfATrillionFiles() throws Exception {
         ComputedVolume volume = new ComputedVolume(Namespace.MAX_FILES);
         Namespace names = volume.names;
-        try (Host host = Host.system();
-                VolumeScrub scrub = new VolumeScrub(host, volume.newMeta(), volume.newData(), 1L << 40)) {
-            for (long ino : List.of(
-                    names.directoryIno(0, 0), names.directoryIno(0, names.directories()), names.nextIno() - 2000)) {
-                ScrubPlace place = new ScrubPlace(ScrubPlace.Stage.ITEMS, new Key(Zones.FS, ino - 2, 0, 0, 0, 0));
-                assertThat(scrub.read(place).problems()).isEmpty();
+        try (Host host = Host.system()) {
+            Pace pace = new Pace(host.clock(), 1L << 40);
+            try (VolumeScrub scrub = new VolumeScrub(host, volume.newMeta(), volume.newData(), pace)) {
+                for (long ino : List.of(
+                        names.directoryIno(0, 0), names.directoryIno(0, names.directories()), names.nextIno() - 2000)) {
+                    ScrubPlace place = new ScrubPlace(ScrubPlace.Stage.ITEMS, new Key(Zones.FS, ino - 2, 0, 0, 0, 0));
+                    assertThat(scrub.read(place).problems()).isEmpty();
+                }
             }
-            assertThat(scrub.readBytes()).isGreaterThan(16 << 20);
+            assertThat(pace.bytes()).isGreaterThan(16 << 20);
         }
     }
 

@@ -176,10 +176,10 @@ public enum Alert {
     SCRUB_FOUND(
             Severity.CRITICAL,
             "a scrub has found {problems} with {a volume}",
-            "{unmount everywhere and run 'scoutfs check META DATA', then 'scoutfs repair'; scrub again after that}",
+            "unmount everywhere and run 'scoutfs check META DATA', then 'scoutfs repair'; scrub again after that",
             "'scoutfs status' on the host that scrubs names the first problem, the scrub's output all of them. Contents"
                     + " of files come back with 'scoutfs archive release' and then 'scoutfs archive stage'. The alert"
-                    + " ends with the next scrub that finds nothing."),
+                    + " ends with the next scrub on that host that finds nothing."),
     CORRUPTION(
             Severity.CRITICAL,
             "damaged metadata",
@@ -261,10 +261,10 @@ public enum Alert {
             "Logs pile up, and reads of metadata get slower."),
     SCRUB_FAILS(
             Severity.WARNING,
-            "the last scrub{} could not go on",
-            "remove the cause, and run 'scoutfs scrub' again: it goes on where it was",
-            "'scoutfs status' on the host that scrubs has the reason. The alert ends with the next scrub that gets to"
-                    + " its end."),
+            "the scrub{} has failed or stopped",
+            "remove the cause, and run 'scoutfs scrub' on that host: it goes on where it was",
+            "'scoutfs status' on the host that scrubs has the reason. A failure ends with its next complete scrub. A"
+                    + " host that has led for a day has stopped if its scrub is two days late or stands still."),
     OFFLINE_WAITS(
             Severity.WARNING,
             "{operations wait} for contents from the archive",

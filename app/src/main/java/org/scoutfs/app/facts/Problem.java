@@ -37,9 +37,6 @@ public record Problem(String alert, boolean urgent, String where, String what, S
     /** A figure of leaders: how many dead mounts are to be fenced. */
     public static final String UNFENCED = "fence_requests_unanswered";
 
-    private static final String RESTORE =
-            "restore these files from the archive: 'scoutfs archive release', then 'scoutfs archive stage'";
-
     private static final String AS_ROOT = "run the command as root";
 
     /** In place of a reason that is not for everybody. */
@@ -101,12 +98,6 @@ public record Problem(String alert, boolean urgent, String where, String what, S
      * @param nowSeconds Unix time
      */
     public static List<Problem> of(List<MountFacts> mounts, List<StoreFacts> stores, long nowSeconds) {
-        return of(mounts, stores, List.of(), nowSeconds);
-    }
-
-    /** Also of archive stores and scrubs. */
-    public static List<Problem> of(
-            List<MountFacts> mounts, List<StoreFacts> stores, List<ScrubFacts> scrubs, long nowSeconds) {
         List<Problem> found = new ArrayList<>();
         SortedMap<String, MountFacts> volumes = new TreeMap<>();
         for (MountFacts mount : mounts) {
@@ -142,7 +133,6 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             ofStore(store, nowSeconds)
                     .forEach(problem -> found.add(owner == null ? problem : problem.forMount(owner.mountPoint())));
         }
-        scrubs.forEach(scrub -> ofScrub(scrub, found));
         found.sort((a, b) -> Boolean.compare(b.urgent, a.urgent));
         return found;
     }
@@ -417,19 +407,6 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                         || trouble == ArchiveTrouble.UNADOPTED
                 ? alert.problem(where, reason)
                 : alert.problem(where, "").withPrivateReason(reason);
-    }
-
-    private static void ofScrub(ScrubFacts scrub, List<Problem> found) {
-        List<String> problems = scrub.last().problems();
-        if (!problems.isEmpty()) {
-            String where = "volume " + scrub.fsid();
-            String count = Counted.of(problems.size(), "problem");
-            String subject = scrub.subject() + ", the first";
-            Problem problem = scrub.contents()
-                    ? Alert.SCRUB_FOUND.problem(where, "", count, subject, RESTORE)
-                    : Alert.SCRUB_FOUND.problem(where, "", count, subject);
-            found.add(problem.withPrivateReason(problems.getFirst()));
-        }
     }
 
     private static String percent(double part) {

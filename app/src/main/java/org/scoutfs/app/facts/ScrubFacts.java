@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
+import org.scoutfs.app.mount.LeaderScrub;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.error.Counted;
@@ -15,28 +17,48 @@ import org.scoutfs.error.Counted;
  *
  * @param contents whether they are about contents of files, and not about metadata
  * @param last also one that is under way, if it has found something; {@link ScrubRecord#NONE} if there was none
- * @param failure why the last one could not go on; empty if it could
+ * @param failure why the last one could not go on, or that the leader's has stopped; otherwise empty
  */
 public record ScrubFacts(String fsid, boolean contents, ScrubRecord last, String failure) {
-    /** Of each volume that is mounted here and was ever scrubbed, as a directory of this host remembers it. */
-    public static List<ScrubFacts> read(Path directory, Collection<MountFacts> mounts) {
-        TreeSet<String> volumes = new TreeSet<>();
-        mounts.stream().filter(MountFacts::isUp).map(MountFacts::fsid).forEach(volumes::add);
+    private static final long DAY_SECONDS = 86_400;
+
+    private static final String RESTORE =
+            "restore these files from the archive: 'scoutfs archive release', then 'scoutfs archive stage'";
+
+    /**
+     * Reads the records of the volumes that are mounted here. A leader has a day before its scrub can count as stopped,
+     * because a new volume has no record, and that of a host which has not led lately is old.
+     */
+    public static List<ScrubFacts> read(Path directory, Collection<MountFacts> mounts, long nowSeconds) {
+        Map<String, Long> dutySeconds = new TreeMap<>();
+        mounts.stream()
+                .filter(MountFacts::isUp)
+                .forEach(mount -> dutySeconds.merge(mount.fsid(), mount.figure(LeaderScrub.DUTY_SECONDS), Math::max));
         List<ScrubFacts> found = new ArrayList<>();
-        for (String fsid : volumes) {
+        dutySeconds.forEach((fsid, duty) -> {
             for (boolean contents : new boolean[] {false, true}) {
                 ScrubFiles files = new ScrubFiles(directory, fsid, contents);
                 try {
                     ScrubRecord last = files.known();
-                    if (last.isKnown() || files.isKnown()) {
-                        found.add(new ScrubFacts(fsid, contents, last, files.failure()));
+                    String failure = files.failure();
+                    if (failure.isEmpty() && !contents && duty > DAY_SECONDS && hasStopped(files, nowSeconds)) {
+                        failure = "it is overdue or makes no progress; see the log of the leader's mount";
+                    }
+                    if (last.isKnown() || !failure.isEmpty()) {
+                        found.add(new ScrubFacts(fsid, contents, last, failure));
                     }
                 } catch (IOException e) {
                     // only root may look, or the file system of the host is damaged: others say that
                 }
             }
-        }
+        });
         return found;
+    }
+
+    /** The leader asks once a day whether a scrub is due, so only a second day without progress is too much. */
+    private static boolean hasStopped(ScrubFiles files, long nowSeconds) throws IOException {
+        long dueSeconds = files.last().endedSeconds() + LeaderScrub.PERIOD_SECONDS;
+        return nowSeconds - Math.max(dueSeconds, files.progressSeconds()) > 2 * DAY_SECONDS;
     }
 
     /** What was read. */
@@ -51,13 +73,18 @@ public record ScrubFacts(String fsid, boolean contents, ScrubRecord last, String
                 + Amounts.longDuration(nowSeconds - last.beganSeconds()) + " ago";
     }
 
-    /** Those of these that could not go on. */
-    public static List<Problem> failures(List<ScrubFacts> scrubs) {
-        return scrubs.stream()
-                .filter(scrub -> !scrub.failure.isEmpty())
-                .map(scrub -> Alert.SCRUB_FAILS
-                        .problem("volume " + scrub.fsid, "", " of " + scrub.subject())
-                        .withPrivateReason(scrub.failure))
-                .toList();
+    List<Problem> problems() {
+        List<Problem> found = new ArrayList<>();
+        String where = "volume " + fsid;
+        if (!last.problems().isEmpty()) {
+            Problem problem = Alert.SCRUB_FOUND
+                    .problem(where, "", Counted.of(last.problems().size(), "problem"), subject() + ", the first")
+                    .withPrivateReason(last.problems().getFirst());
+            found.add(contents ? problem.withAdvice(true, RESTORE) : problem);
+        }
+        if (!failure.isEmpty()) {
+            found.add(Alert.SCRUB_FAILS.problem(where, "", " of " + subject()).withPrivateReason(failure));
+        }
+        return found;
     }
 }

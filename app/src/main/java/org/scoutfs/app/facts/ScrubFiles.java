@@ -2,16 +2,18 @@ package org.scoutfs.app.facts;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.Durable;
 import org.scoutfs.archive.storage.PrivateFiles;
+import org.scoutfs.common.command.Advice;
+import org.scoutfs.common.command.Failures;
+import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -27,21 +29,14 @@ import org.scoutfs.libc.NameText;
  * </pre>
  *
  * <p>Problems and failures name users' files, so only the copies without them are for everybody.
+ *
+ * @param contents whether the files are about contents of files, and not about metadata
  */
-public final class ScrubFiles {
+public record ScrubFiles(Path directory, String fsid, boolean contents) {
     /** Where all hosts have them. */
     public static final Path DIRECTORY = Path.of("/var/lib/scoutfs/scrub");
 
     private static final String PUBLIC = ".public";
-
-    private final Path directory;
-    private final String name;
-
-    /** @param contents whether it is about contents of files, and not about metadata */
-    public ScrubFiles(Path directory, String fsid, boolean contents) {
-        this.directory = directory;
-        this.name = fsid + (contents ? "-data" : "");
-    }
 
     /** The last scrub that was ended, or the one after it if that has found something already. */
     ScrubRecord known() throws IOException {
@@ -59,6 +54,11 @@ public final class ScrubFiles {
         return ScrubRecord.parse(read("running"));
     }
 
+    /** Returns the Unix time at which a scrub that is under way has last saved its place; 0 if there is none. */
+    long progressSeconds() {
+        return file("running").toFile().lastModified() / 1000;
+    }
+
     /** Empty if there is none. */
     private String read(String what) throws IOException {
         try {
@@ -71,11 +71,6 @@ public final class ScrubFiles {
             }
             return read(what + PUBLIC);
         }
-    }
-
-    /** Whether there ever was one. */
-    boolean isKnown() {
-        return Files.exists(file("lock"));
     }
 
     /** Why the last scrub could not go on; empty if it could. */
@@ -117,25 +112,20 @@ public final class ScrubFiles {
         Files.deleteIfExists(file(what + PUBLIC));
     }
 
-    /** Is held by the one that scrubs on this host, until it is closed or the process ends; null if another does. */
-    public @Nullable FileChannel lock() throws IOException {
-        Files.createDirectories(directory);
-        FileChannel channel = PrivateFiles.open(file("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    /** Opens the file on which the one process that scrubs on this host holds a lock. */
+    public FileChannel openLock() throws FsException {
         try {
-            if (channel.tryLock() != null) {
-                return channel;
-            }
-        } catch (OverlappingFileLockException e) {
-            // somebody in this process
+            Files.createDirectories(directory);
+            return PrivateFiles.open(file("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
-            channel.close();
-            throw e;
+            throw new FsException(
+                    Failures.errno(e),
+                    "cannot remember anything in '" + NameText.of(directory) + "': " + Reason.of(e),
+                    new Advice("run the command as root, or name another directory with --state"));
         }
-        channel.close();
-        return null;
     }
 
     private Path file(String what) {
-        return directory.resolve(name + "." + what);
+        return directory.resolve(fsid + (contents ? "-data." : ".") + what);
     }
 }

@@ -1,9 +1,7 @@
 package org.scoutfs.app.facts;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What is known of a scrub, under way or done. Its text has a line for each field and each problem.
@@ -28,35 +26,33 @@ public record ScrubRecord(
 
     /** {@link #NONE} if the text is damaged. */
     static ScrubRecord parse(String text) {
-        Map<String, String> values = new HashMap<>();
-        List<String> problems = new ArrayList<>();
-        for (String line : text.split("\n", -1)) {
-            int blank = line.indexOf(' ');
-            if (line.startsWith("problem ")) {
-                problems.add(line.substring(blank + 1));
-            } else if (blank > 0) {
-                values.put(line.substring(0, blank), line.substring(blank + 1));
-            }
-        }
-        String place = values.get("place");
+        List<String> place = values(text, "place");
         try {
-            long began = number(values, "began");
-            return place == null || began <= 0
+            long began = number(text, "began");
+            return place.isEmpty() || began <= 0
                     ? NONE
                     : new ScrubRecord(
                             began,
-                            number(values, "ended"),
-                            number(values, "bytes"),
-                            place,
-                            problems,
-                            number(values, "restless"));
+                            number(text, "ended"),
+                            number(text, "bytes"),
+                            place.getLast(),
+                            values(text, "problem"),
+                            number(text, "restless"));
         } catch (NumberFormatException e) {
             return NONE;
         }
     }
 
-    private static long number(Map<String, String> values, String name) {
-        return Long.parseLong(values.getOrDefault(name, "0"));
+    private static List<String> values(String text, String name) {
+        Stream<String> lines = Stream.of(text.split("\n")).filter(line -> line.startsWith(name + " "));
+        return lines.map(line -> line.substring(name.length() + 1)).toList();
+    }
+
+    private static long number(String text, String name) {
+        return values(text, name).stream()
+                .mapToLong(Long::parseLong)
+                .findFirst()
+                .orElse(0);
     }
 
     /** Whether it is about a scrub at all. */

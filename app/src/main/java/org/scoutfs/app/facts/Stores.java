@@ -109,7 +109,8 @@ public final class Stores {
          * Returns the problems of these stores and their volumes, and of some mounts and scrubs; the urgent ones first.
          */
         public List<Problem> problems(List<MountFacts> mounts, List<ScrubFacts> scrubs, long nowSeconds) {
-            return Stream.of(Problem.of(mounts, stores, scrubs, nowSeconds), ScrubFacts.failures(scrubs), warnings)
+            Stream<List<Problem>> others = Stream.of(Problem.of(mounts, stores, nowSeconds), warnings);
+            return Stream.concat(others, scrubs.stream().map(ScrubFacts::problems))
                     .flatMap(List::stream)
                     .sorted(Comparator.comparing(problem -> !problem.urgent()))
                     .toList();

@@ -100,7 +100,7 @@ final class Collector {
         List<StoreFacts> found = poll.stores();
         found.forEach(store -> add(store, samples));
         ArchiveFigures.of(found).forEach(volume -> add(volume, samples));
-        for (ScrubFacts scrub : ScrubFacts.read(ScrubFiles.DIRECTORY, mounts)) {
+        for (ScrubFacts scrub : ScrubFacts.read(ScrubFiles.DIRECTORY, mounts, System.currentTimeMillis() / 1000)) {
             Labels labels = Labels.NONE.with("fsid", scrub.fsid()).with("subject", scrub.subject());
             if (scrub.last().isKnown()) {
                 samples.add(Metric.SCRUB_BEGAN, labels, scrub.last().beganSeconds());

@@ -148,7 +148,7 @@ public enum Metric {
             "scrub_began_timestamp_seconds",
             "When the last scrub of this host was begun that is complete, or has found something."),
     SCRUB_PROBLEMS(Type.GAUGE, "scrub_problems", "What that scrub has found."),
-    SCRUB_FAILED(Type.GAUGE, "scrub_failed", "Whether the last scrub of this host could not go on."),
+    SCRUB_FAILED(Type.GAUGE, "scrub_failed", "Whether the scrub of this host has failed or stopped."),
 
     ARCHIVE_UP(Type.GAUGE, "archive_store_up", "Whether an archive store can be looked at."),
     ARCHIVE_STORE(Type.INFO, "archive_store", "The name and state of a store that is in use.", "name, state"),

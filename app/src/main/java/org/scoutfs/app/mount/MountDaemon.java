@@ -5,8 +5,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.control.ControlDirectory;
 import org.scoutfs.app.control.FenceDirectory;
@@ -32,6 +34,7 @@ import org.scoutfs.mount.Mount;
 import org.scoutfs.mount.MountOption;
 import org.scoutfs.mount.MountOptions;
 import org.scoutfs.mount.Surroundings;
+import org.scoutfs.quorum.QuorumStatus;
 
 /** One mount from start to end: volume, FUSE, control directory. The process that runs it never touches the mount. */
 final class MountDaemon {
@@ -277,12 +280,13 @@ final class MountDaemon {
     private void show(Host machine, Mount mount, FuseMount mounted, RestartCoordinator kept, Runnable ready)
             throws FsException, InterruptedException {
         try (ControlDirectory published = ControlDirectory.publish(
-                mount,
-                mounted.mountPoint(),
-                mounted,
-                Objects.requireNonNull(options.metadevPath()),
-                fences,
-                machine.watchedBy(MountDaemon::ignore, mount.ident()))) {
+                        mount,
+                        mounted.mountPoint(),
+                        mounted,
+                        Objects.requireNonNull(options.metadevPath()),
+                        fences,
+                        machine.watchedBy(MountDaemon::ignore, mount.ident()));
+                LeaderScrub scrub = leaderScrub(mount)) {
             published.connections().forEach(kept::watch);
             ending.shows(published);
             // An earlier process had the same number, perhaps.
@@ -292,9 +296,24 @@ final class MountDaemon {
             ready.run();
             while (!mounted.awaitUnmounted(POLL_NANOS)) {
                 kept.poll();
+                scrub.poll(scrubRate(mount), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()));
             }
             mounted.removeRemains();
         }
+    }
+
+    private LeaderScrub leaderScrub(Mount mount) {
+        List<String> command = ClassPath.scoutfs("-XX:MaxNewSize=128m");
+        command.addAll(List.of("scrub", LeaderScrub.OPTION, "%016x".formatted(mount.fsid())));
+        Stream.of(metaPath(), dataPath, directory).forEach(path -> command.add(NameText.of(path.toAbsolutePath())));
+        return new LeaderScrub(command, mount.counters());
+    }
+
+    /** Returns 0 unless this mount leads. Only root can write the record of a scrub. */
+    private long scrubRate(Mount mount) {
+        QuorumStatus quorum = mount.quorumStatus();
+        boolean leads = quorum != null && quorum.isLeader() && !mount.isForced();
+        return leads && FuseAccess.isRoot() ? options.get(MountOption.SCRUB_RATE) : 0;
     }
 
     FuseOptions fuseOptions(boolean blockDevice) {

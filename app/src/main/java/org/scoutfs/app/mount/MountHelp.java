@@ -95,6 +95,7 @@ public final class MountHelp {
             case MAX_FILE_LOCKS -> "File locks of this mount, and locked files while it leads.";
             case ORPHAN_SCAN_DELAY_MS -> "Pause between searches for removed files.";
             case QUORUM_HEARTBEAT_TIMEOUT_MS -> "Silence of the leader before a new election.";
+            case SCRUB_RATE -> "Bytes a second that the leader's scrub reads. 0: no scrub.";
             case SLOW_OPERATION_MS -> "Log operations that take so long, and why. 0: none.";
             case QUORUM_SLOT_NR -> "Take part in elections as this slot. Without it: a client only.";
             case TCP_KEEPALIVE_TIMEOUT_MS -> "Silence before a connection counts as broken.";

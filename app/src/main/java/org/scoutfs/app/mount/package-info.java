@@ -8,6 +8,8 @@
  * <p>A mount can outlive its daemon (spec/fuse/restarts.md). Begin at {@code Successor.takeOver}, which has the steps
  * of the new daemon in their order. {@code RestartCoordinator} is the old daemon's part, and {@code Guardian} starts
  * the new one after a crash.
+ *
+ * <p>The daemon that leads has the metadata read once a month: see {@link org.scoutfs.app.mount.LeaderScrub}.
  */
 @NullMarked
 package org.scoutfs.app.mount;

@@ -12,17 +12,16 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ScrubFiles;
 import org.scoutfs.app.facts.ScrubRecord;
 import org.scoutfs.archive.upkeep.ContentsScrub;
+import org.scoutfs.app.mount.LeaderScrub;
 import org.scoutfs.check.VolumeScrub;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.command.DeviceErrors;
-import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.mounts.MountedDevices;
 import org.scoutfs.common.output.Output;
 import org.scoutfs.common.progress.Progress;
 import org.scoutfs.common.progress.ProgressOption;
 import org.scoutfs.common.value.ByteSizes;
-import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.DeviceException;
@@ -51,7 +50,7 @@ import picocli.CommandLine.Parameters;
             "It finds damaged blocks and what contradicts itself within an inode. Whether each block has one owner,"
                     + " and whether distant items agree, only 'scoutfs check' can tell, when nobody has the volume"
                     + " mounted.",
-            "An interrupted scrub goes on where it was.",
+            "The leader of the cluster scrubs each month by itself. An interrupted scrub goes on where it was.",
             "",
             "Examples:",
             "  scoutfs scrub /mnt/volume",
@@ -84,16 +83,6 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
             description = "Read this much in a second (default ${DEFAULT-VALUE}).")
     private long rate;
 
-    @Option(
-            names = "--every",
-            paramLabel = "TIME",
-            converter = TimeSpan.class,
-            defaultValue = "0",
-            description =
-                    "Do nothing if the last complete scrub began less than this ago, such as 30d. A scrub that was"
-                            + " interrupted goes on anyway. This is for timers.")
-    private long every;
-
     @Option(names = "--restart", description = "Start from the beginning instead of resuming an interrupted scrub.")
     private boolean restart;
 
@@ -107,6 +96,9 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
                     + " status' and 'scoutfs metrics' look).")
     private Path state = ScrubFiles.DIRECTORY;
 
+    @Option(names = LeaderScrub.OPTION, hidden = true, arity = "3")
+    private @Nullable List<String> ofDaemon;
+
     @Mixin
     @SuppressWarnings("NullAway.Init")
     private ProgressOption progressOption;
@@ -116,19 +108,18 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
         if (rate <= 0) {
             throw mistake("--rate must be above 0");
         }
-        MountedDevices mount = MountedDevices.at(directory);
+        MountedDevices mount = devices();
         ScrubFiles files = new ScrubFiles(state, mount.fsid(), store != null);
-        try (FileChannel lock = lock(files);
+        try (FileChannel lock = files.openLock();
                 Host host = Host.system()) {
-            if (lock == null) {
+            if (lock.tryLock() == null) {
                 throw new FsException(
                         Errno.EBUSY, "another scrub of this volume runs on this host", new Advice("wait for it"));
             }
             ScrubRecord begun = restart ? ScrubRecord.NONE : files.running();
-            ScrubRecord last = files.last();
-            long now = seconds(host);
+            long now = host.clock().wallTime().seconds();
             if (!begun.isKnown()) {
-                if (last.isKnown() && now - last.beganSeconds() < every) {
+                if (ofDaemon != null && now - files.last().beganSeconds() < LeaderScrub.PERIOD_SECONDS) {
                     return 0;
                 }
                 begun = new ScrubRecord(now, 0, 0, "", List.of(), 0);
@@ -146,33 +137,26 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
         }
     }
 
-    private @Nullable FileChannel lock(ScrubFiles files) throws FsException {
-        try {
-            return files.lock();
-        } catch (IOException e) {
-            throw new FsException(
-                    Failures.errno(e),
-                    "cannot remember anything in '" + NameText.of(state) + "': " + Reason.of(e),
-                    new Advice("run the command as root, or name another directory with --state"));
+    private MountedDevices devices() throws FsException, InterruptedException {
+        if (ofDaemon == null) {
+            return MountedDevices.at(directory);
         }
-    }
-
-    private static long seconds(Host host) {
-        return host.clock().wallTime().seconds();
+        LeaderScrub.endWithDaemon();
+        return new MountedDevices(ofDaemon.get(0), NameText.path(ofDaemon.get(1)), NameText.path(ofDaemon.get(2)));
     }
 
     private ScrubRecord run(Host host, MountedDevices mount, ScrubFiles files, ScrubRecord begun)
             throws FsException, IOException, InterruptedException {
+        Pace pace = new Pace(host.clock(), rate);
         if (store != null) {
-            Pace pace = new Pace(host.clock(), rate);
             try (ContentsScrub scrub = ContentsScrub.open(host, NameText.of(directory), store, pace)) {
-                return run(host, Scrub.of(scrub, pace), files, begun);
+                return run(host, Scrub.of(scrub), pace, 0, files, begun);
             }
         }
         try (BlockDevice meta = open(mount.metaDevice());
                 BlockDevice data = open(mount.dataDevice());
-                VolumeScrub scrub = new VolumeScrub(host, meta, data, rate)) {
-            return run(host, Scrub.of(scrub), files, begun);
+                VolumeScrub scrub = new VolumeScrub(host, meta, data, pace)) {
+            return run(host, Scrub.of(scrub), pace, scrub.usedBytes(), files, begun);
         }
     }
 
@@ -184,20 +168,24 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
         }
     }
 
-    /** Reads piece by piece until the end, noting now and then how far it is. */
-    private ScrubRecord run(Host host, Scrub scrub, ScrubFiles files, ScrubRecord begun)
+    /**
+     * Reads piece by piece until the end, noting now and then how far it is.
+     *
+     * @param totalBytes about how many there are; 0 if nobody knows
+     */
+    private ScrubRecord run(Host host, Scrub scrub, Pace pace, long totalBytes, ScrubFiles files, ScrubRecord begun)
             throws FsException, IOException, InterruptedException {
         Set<String> problems = new LinkedHashSet<>(begun.problems());
         long restless = begun.restless();
         String place = begun.place();
         long saved = host.clock().nanoTime();
-        try (Progress progress = progressOption.start(err(), "scrub", Progress.Unit.BYTES, scrub.totalBytes(), false)) {
+        try (Progress progress = progressOption.start(err(), "scrub", Progress.Unit.BYTES, totalBytes, false)) {
             progress.add(begun.bytes());
             while (true) {
-                long before = scrub.readBytes().getAsLong();
+                long before = pace.bytes();
                 long start = host.clock().nanoTime();
-                Scrub.Piece piece = scrub.reader().read(place);
-                progress.add(scrub.readBytes().getAsLong() - before);
+                Scrub.Piece piece = scrub.read(place);
+                progress.add(pace.bytes() - before);
                 piece.problems().stream()
                         .limit(Math.max(0, ScrubRecord.KEPT - problems.size()))
                         .forEach(problems::add);
@@ -207,8 +195,8 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
                 if (place == null || now - saved >= SAVE_NANOS) {
                     ScrubRecord record = new ScrubRecord(
                             begun.beganSeconds(),
-                            place == null ? seconds(host) : 0,
-                            begun.bytes() + scrub.readBytes().getAsLong(),
+                            place == null ? host.clock().wallTime().seconds() : 0,
+                            begun.bytes() + pace.bytes(),
                             place == null ? "end" : place,
                             List.copyOf(problems),
                             restless);
@@ -220,7 +208,7 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
                 }
                 // A device that is busy takes longer to answer, and is left alone for longer.
                 host.clock().sleep(now - start);
-                scrub.rest().take();
+                pace.rest();
             }
         }
     }

@@ -125,7 +125,8 @@ final class Observer {
         Map<String, Callable<Optional<VolumeState>>> questions = new LinkedHashMap<>();
         byVolume.forEach((fsid, local) -> questions.put(fsid, () -> state(local)));
         Map<String, Optional<VolumeState>> states = volumes.ask(questions, TIMEOUT_MS);
-        List<ScrubFacts> scrubs = ScrubFacts.read(ScrubFiles.DIRECTORY, mounts);
+        long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+        List<ScrubFacts> scrubs = ScrubFacts.read(ScrubFiles.DIRECTORY, mounts, now);
         List<Overview.Volume> found = new ArrayList<>();
         byVolume.forEach((fsid, local) -> {
             // Directories of mounts that do not answer have the first digits of the volume's id.
@@ -158,7 +159,6 @@ final class Observer {
                     archive == null ? List.of() : SpaceWaiters.of(archive.disk(), members, cluster),
                     localLocks.getOrDefault(fsid, List.of())));
         });
-        long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
         List<Problem> problems = new ArrayList<>(fencingElsewhere(mounts, cluster));
         problems.addAll(poll.problems(mounts, scrubs, now));
         return new Overview(HostName.now(), now, found, archives, StoreTable.of(poll, now), problems);

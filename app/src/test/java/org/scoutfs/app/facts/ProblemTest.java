@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +29,7 @@ import org.scoutfs.format.SpaceOffer;
 /** Directories of files stand for mounts. */
 class ProblemTest {
     private static final long FSID = 0x0123456789abcdefL;
+    private static final long DAY = 86_400;
     private static final String SOUND_VOLUME =
             "total_meta_blocks 1000\nfree_meta_blocks 900\nreserved_meta_blocks 100\n"
                     + "total_data_blocks 1000\nfree_data_blocks 500\n";
@@ -151,37 +154,71 @@ class ProblemTest {
     void damageThatAScrubHasFoundIsAProblem() throws Exception {
         mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME);
         Path scrubs = Files.createDirectory(run.resolve("scrubs"));
-        assertThat(ScrubFacts.read(scrubs, readMounts())).isEmpty();
+        assertThat(ScrubFacts.read(scrubs, readMounts(), 10)).isEmpty();
 
         Files.writeString(scrubs.resolve("0123456789abcdef.last"), "began 5\nended 6\nplace end\n");
         Files.writeString(
                 scrubs.resolve("0123456789abcdef-data.last"), "began 7\nended 8\nplace end\nproblem /a: other bytes\n");
-        List<ScrubFacts> found = ScrubFacts.read(scrubs, readMounts());
+        List<ScrubFacts> found = ScrubFacts.read(scrubs, readMounts(), 10);
 
         assertThat(found).extracting(ScrubFacts::subject).containsExactly("metadata", "contents");
-        assertThat(Problem.of(readMounts(), List.of(), found, 10))
-                .singleElement()
-                .satisfies(problem -> {
-                    assertThat(problem.alert()).isEqualTo("ScoutfsScrubFound");
-                    assertThat(problem.what()).contains("/a: other bytes");
-                });
+        assertThat(ofScrubs(scrubs, 10)).singleElement().satisfies(problem -> {
+            assertThat(problem.alert()).isEqualTo("ScoutfsScrubFound");
+            assertThat(problem.what()).contains("/a: other bytes");
+            assertThat(problem.advice()).contains("'scoutfs archive stage'");
+        });
     }
 
     @Test
     void aScrubThatCouldNotGoOnIsAProblemUntilOneCan() throws Exception {
         mount("f.a.r.a", "127.0.0.1:42000", "", SOUND_VOLUME);
         Path scrubs = Files.createDirectory(run.resolve("scrubs"));
-        assertThat(ScrubFacts.read(scrubs, readMounts())).isEmpty();
+        assertThat(ScrubFacts.read(scrubs, readMounts(), 10)).isEmpty();
 
         Files.writeString(scrubs.resolve("0123456789abcdef.lock"), "");
-        assertThat(ScrubFacts.failures(ScrubFacts.read(scrubs, readMounts()))).isEmpty();
+        assertThat(ofScrubs(scrubs, 10)).isEmpty();
 
         Files.writeString(scrubs.resolve("0123456789abcdef.failed"), "/dev/meta: read failed\n");
-        assertThat(ScrubFacts.failures(ScrubFacts.read(scrubs, readMounts())))
+        assertThat(ofScrubs(scrubs, 10))
                 .singleElement()
                 .isEqualTo(Alert.SCRUB_FAILS
                         .problem("volume 0123456789abcdef", "", " of metadata")
                         .withPrivateReason("/dev/meta: read failed"));
+    }
+
+    @Test
+    void aLeaderThatHasNeverScrubbedIsWellOnlyOnItsFirstDay() throws Exception {
+        Path scrubs = run.resolve("scrubs");
+        mount("f.a.r.a", "127.0.0.1:42000", "scrub_duty_secs " + DAY + "\n", SOUND_VOLUME);
+        assertThat(ofScrubs(scrubs, 1000 * DAY)).isEmpty();
+
+        mount("f.b.r.b", "127.0.0.1:42000", "scrub_duty_secs " + (DAY + 1) + "\n", SOUND_VOLUME);
+        assertThat(ofScrubs(scrubs, 1000 * DAY)).singleElement().satisfies(problem -> {
+            assertThat(problem.alert()).isEqualTo("ScoutfsScrubFails");
+            assertThat(problem.what()).contains("metadata", "overdue");
+        });
+    }
+
+    @Test
+    void aScrubThatIsLateOrStandsStillIsAProblemOfTheLeaderAlone() throws Exception {
+        mount("f.a.r.a", "127.0.0.1:42000", "scrub_duty_secs " + 2 * DAY + "\n", SOUND_VOLUME);
+        Path scrubs = Files.createDirectory(run.resolve("scrubs"));
+        new ScrubFiles(scrubs, "0123456789abcdef", false).save(new ScrubRecord(1, DAY, 0, "end", List.of(), 0));
+        assertThat(ofScrubs(scrubs, 33 * DAY)).isEmpty();
+        assertThat(ofScrubs(scrubs, 33 * DAY + 1)).hasSize(1);
+
+        Path running = Files.writeString(scrubs.resolve("0123456789abcdef.running"), "began 5\nplace items\n");
+        Files.setLastModifiedTime(running, FileTime.fromMillis(90 * DAY * 1000));
+        assertThat(ofScrubs(scrubs, 92 * DAY)).as("a long scrub that advances").isEmpty();
+        assertThat(ofScrubs(scrubs, 92 * DAY + 1)).hasSize(1);
+
+        mount("f.a.r.a", "127.0.0.1:42000", "scrub_duty_secs 0\n", SOUND_VOLUME);
+        assertThat(ofScrubs(scrubs, 1000 * DAY)).isEmpty();
+    }
+
+    private List<Problem> ofScrubs(Path scrubs, long nowSeconds) throws InterruptedException {
+        return new Stores.Poll(List.of(), new TreeMap<>(), Set.of(), List.of())
+                .problems(List.of(), ScrubFacts.read(scrubs, readMounts(), nowSeconds), nowSeconds);
     }
 
     @Test

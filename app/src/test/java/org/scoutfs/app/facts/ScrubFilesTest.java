@@ -25,11 +25,8 @@ class ScrubFilesTest {
         ScrubFiles files = files(false);
         assertThat(files.running()).isEqualTo(ScrubRecord.NONE);
         assertThat(files.known()).isEqualTo(ScrubRecord.NONE);
-        try (FileChannel held = files.lock()) {
-            assertThat(held).isNotNull();
-            assertThat(files.lock()).as("a second one").isNull();
-            files.save(HALF);
-        }
+        files.openLock().close();
+        files.save(HALF);
         assertThat(files(false).running()).isEqualTo(HALF);
         assertThat(files(false).known()).as("has found something").isEqualTo(HALF);
         assertThat(files(true).running()).as("another subject").isEqualTo(ScrubRecord.NONE);
@@ -40,16 +37,13 @@ class ScrubFilesTest {
         assertThat(files.known()).isEqualTo(done);
         files.save(new ScrubRecord(3000, 0, 1, "items 00", List.of(), 0));
         assertThat(files.known()).as("nothing found so far").isEqualTo(done);
-        try (FileChannel held = files.lock()) {
-            assertThat(held).isNotNull();
-        }
     }
 
     @Test
     void namesOfFilesAreForTheOwnerAlone() throws Exception {
         Path state = Files.createDirectories(dir.resolve("new/scrub"));
         ScrubFiles files = files(false);
-        try (FileChannel _ = files.lock()) {
+        try (FileChannel _ = files.openLock()) {
             files.save(new ScrubRecord(1, 2, 3, "", HALF.problems(), 0));
             files.save(HALF);
             files.saveFailure("cannot look at one thing");
@@ -67,12 +61,12 @@ class ScrubFilesTest {
         assertThat(ScrubRecord.parse(Files.readString(state.resolve("0123.last.public")))
                         .problems())
                 .hasSize(2);
-        List<ScrubFacts> scrubs = List.of(new ScrubFacts("0123", true, HALF, "one thing"));
-        for (List<Problem> problems :
-                List.of(Problem.of(List.of(), List.of(), scrubs, 0), ScrubFacts.failures(scrubs))) {
-            assertThat(problems.getFirst().what()).contains("one thing");
-            assertThat(problems.getFirst().withoutFileNames().toString()).doesNotContain("one thing");
-        }
+        assertThat(new ScrubFacts("0123", true, HALF, "one thing").problems())
+                .hasSize(2)
+                .allSatisfy(problem -> {
+                    assertThat(problem.what()).contains("one thing");
+                    assertThat(problem.withoutFileNames().toString()).doesNotContain("one thing");
+                });
     }
 
     @Test

@@ -68,8 +68,22 @@ class ScrubIT {
         return InProcess.run(words);
     }
 
+    /** Returns the offset of a byte in a block that stays in its place while no mount comes or goes. */
+    static long offsetInListOfMounts(TestVolume of) throws Exception {
+        try (Host host = Host.system();
+                BlockDevice device = FileDevice.open(of.meta(), Access.READ_ONLY, Sharing.SHARED);
+                MetaDevice meta = new MetaDevice(device, host, 1)) {
+            return VolumeLayout.largeOffset(new SuperBlockFile(meta)
+                            .read()
+                            .mountedClients()
+                            .ref()
+                            .blkno())
+                    + 5000;
+        }
+    }
+
     /** Turns the bits of a byte of a device that is in use. */
-    private static void flip(Path device, long offset) throws IOException {
+    static void flip(Path device, long offset) throws IOException {
         try (FileChannel file = FileChannel.open(device, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
             file.read(one, offset);
@@ -85,13 +99,7 @@ class ScrubIT {
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(stop));
         try {
             assertThat(scrub().out()).contains(": clean; ");
-            long damaged;
-            try (Host host = Host.system();
-                    BlockDevice device = FileDevice.open(volume.meta(), Access.READ_ONLY, Sharing.SHARED);
-                    MetaDevice meta = new MetaDevice(device, host, 1)) {
-                damaged = new SuperBlockFile(meta).read().mountedClients().ref().blkno();
-            }
-            long offset = VolumeLayout.largeOffset(damaged) + 5000;
+            long offset = offsetInListOfMounts(volume);
             flip(volume.meta(), offset);
             try {
                 InProcess.Result found = scrub("--json");
@@ -102,7 +110,7 @@ class ScrubIT {
                         .containsExactly(Map.entry(
                                 "problem",
                                 "mounted_clients: btree block %1$d: metadata block %1$d: checksum does not match"
-                                        .formatted(damaged)));
+                                        .formatted(offset >> VolumeLayout.LARGE_BLOCK_SHIFT)));
                 assertThat(rows.getLast()).containsEntry("clean", false);
             } finally {
                 flip(volume.meta(), offset);
@@ -186,7 +194,7 @@ class ScrubIT {
                 "began 1000\nended 0\nbytes 5000000000\nplace items 0f%s\nproblem of the first half\n"
                         .formatted("0".repeat(62)));
         String mnt = volume.mountPoint().toString();
-        String[] words = {"scrub", "--json", "--every", "30d", "--state", state.toString(), mnt};
+        String[] words = {"scrub", "--json", "--state", state.toString(), mnt};
 
         InProcess.Result resumed = InProcess.run(words);
 
@@ -195,9 +203,7 @@ class ScrubIT {
         assertThat(rows.getFirst()).containsEntry("problem", "of the first half");
         assertThat(((Number) rows.getLast().get("began")).longValue()).isEqualTo(1000);
         assertThat(((Number) rows.getLast().get("read_bytes")).longValue()).isGreaterThan(5_000_000_000L);
-        // It began long ago: the next one is due, and after that none for a month.
         assertThat(InProcess.run(words).out()).contains("\"clean\":true");
-        assertThat(InProcess.run(words).out()).isEmpty();
     }
 
     @Test

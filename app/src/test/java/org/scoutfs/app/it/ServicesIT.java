@@ -28,7 +28,7 @@ class ServicesIT {
         #!/bin/bash
         printf '%s|' "$@" > /run/called.new
         mv /run/called.new /run/called
-        [[ $1 == scrub || $2 == verify || $2 == prune ]] || exec sleep infinity
+        [[ $2 == verify || $2 == prune ]] || exec sleep infinity
         """;
 
     /**
@@ -93,11 +93,23 @@ class ServicesIT {
     }
 
     @Test
-    void aScrubHasTheConfigurationOfItsMountWhateverThePathHas() throws Exception {
-        configure("scrub-run-my\\x2dvolume", "SCOUTFS_SCRUB_OPTIONS=\"--rate 4M\"");
-
-        assertThat(started("scrub", "/run/my-volume")).isEqualTo("scrub|--every|30d|--rate|4M|/run/my-volume|");
-        assertThat(started("scrub", "/run/plain")).isEqualTo("scrub|--every|30d|/run/plain|");
+    void anUpgradeEndsTheScrubOfAnEarlierVersionAndDisablesItsTimer() throws Exception {
+        assertThat(withVolume("scrub", """
+            printf '%%s\\n' [Service] Type=oneshot ExecStart=/usr/bin/scoutfs > /run/units/scoutfs-scrub@.service
+            printf '%%s\\n' [Timer] OnCalendar=daily > /run/units/scoutfs-scrub@.timer
+            timer=${unit%%.service}.timer
+            mount -t tmpfs tmpfs /etc/systemd/system
+            mkdir /etc/systemd/system/timers.target.wants
+            ln -s /run/units/scoutfs-scrub@.timer "/etc/systemd/system/timers.target.wants/$timer"
+            systemctl start "$mount" "$timer"
+            systemctl start --no-block "$unit"
+            called
+            rm /run/units/scoutfs-scrub@.*
+            eval "$(grep 'scoutfs-scrub\\|daemon-reload' '%s')"
+            systemctl list-units --plain --no-legend 'scoutfs-scrub@*'
+            ls /etc/systemd/system/timers.target.wants
+            """.formatted(ROOT.resolve("packaging/package/hook"))))
+                .containsExactly("mounted");
     }
 
     @Test

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ScrubFiles;
 import org.scoutfs.app.facts.ScrubRecord;
-import org.scoutfs.archive.upkeep.ContentsScrub;
 import org.scoutfs.app.mount.LeaderScrub;
+import org.scoutfs.archive.upkeep.ContentsScrub;
 import org.scoutfs.check.VolumeScrub;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
@@ -22,6 +22,7 @@ import org.scoutfs.common.output.Output;
 import org.scoutfs.common.progress.Progress;
 import org.scoutfs.common.progress.ProgressOption;
 import org.scoutfs.common.value.ByteSizes;
+import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
 import org.scoutfs.device.DeviceException;
@@ -83,6 +84,15 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
             description = "Read this much in a second (default ${DEFAULT-VALUE}).")
     private long rate;
 
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            converter = TimeSpan.class,
+            defaultValue = "0",
+            description = "Do nothing if the last complete scrub began less than this ago, such as 30d. A scrub that was"
+                    + " interrupted goes on anyway.")
+    private long every;
+
     @Option(names = "--restart", description = "Start from the beginning instead of resuming an interrupted scrub.")
     private boolean restart;
 
@@ -119,7 +129,7 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
             ScrubRecord begun = restart ? ScrubRecord.NONE : files.running();
             long now = host.clock().wallTime().seconds();
             if (!begun.isKnown()) {
-                if (ofDaemon != null && now - files.last().beganSeconds() < LeaderScrub.PERIOD_SECONDS) {
+                if (now - files.last().beganSeconds() < (ofDaemon == null ? every : LeaderScrub.PERIOD_SECONDS)) {
                     return 0;
                 }
                 begun = new ScrubRecord(now, 0, 0, "", List.of(), 0);

@@ -194,7 +194,7 @@ class ScrubIT {
                 "began 1000\nended 0\nbytes 5000000000\nplace items 0f%s\nproblem of the first half\n"
                         .formatted("0".repeat(62)));
         String mnt = volume.mountPoint().toString();
-        String[] words = {"scrub", "--json", "--state", state.toString(), mnt};
+        String[] words = {"scrub", "--json", "--every", "30d", "--state", state.toString(), mnt};
 
         InProcess.Result resumed = InProcess.run(words);
 
@@ -203,7 +203,9 @@ class ScrubIT {
         assertThat(rows.getFirst()).containsEntry("problem", "of the first half");
         assertThat(((Number) rows.getLast().get("began")).longValue()).isEqualTo(1000);
         assertThat(((Number) rows.getLast().get("read_bytes")).longValue()).isGreaterThan(5_000_000_000L);
+        // It began long ago: the next one is due, and after that none for a month.
         assertThat(InProcess.run(words).out()).contains("\"clean\":true");
+        assertThat(InProcess.run(words).out()).isEmpty();
     }
 
     @Test

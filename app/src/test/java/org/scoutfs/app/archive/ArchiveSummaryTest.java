@@ -18,6 +18,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.store.PruneState;
 
 class ArchiveSummaryTest {
     private static final long NOW = 1_800_000_000;
@@ -27,7 +28,7 @@ class ArchiveSummaryTest {
     private static StoreFacts facts(String place, Map<ArchiveTrouble, String> troubles, long files, boolean more) {
         return new StoreFacts(
                 place,
-                new ArchiveProgress(0, 7, ArchiveProgress.Agent.RUNNING, troubles, null, null, null, Rates.NONE, null),
+                new ArchiveProgress(0, 7, ArchiveProgress.Agent.RUNNING, troubles, null, null, PruneState.NONE, null, Rates.NONE, null),
                 new ArchiveBacklog(7, files, files << 20, DiskOnly.NONE, files == 0 ? 0 : NOW - 300, more, false),
                 DISK);
     }

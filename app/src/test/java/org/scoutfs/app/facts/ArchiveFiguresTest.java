@@ -12,6 +12,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.store.PruneState;
 
 class ArchiveFiguresTest {
     private static final long MIB = 1 << 20;
@@ -24,7 +25,7 @@ class ArchiveFiguresTest {
 
     private static StoreFacts store(ArchiveBacklog backlog, long rate) {
         ArchiveProgress progress = new ArchiveProgress(
-                1, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, new Rates(rate, 3 * MIB), null);
+                1, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, new Rates(rate, 3 * MIB), null);
         return new StoreFacts("store", progress, backlog, DISK);
     }
 
@@ -79,7 +80,7 @@ class ArchiveFiguresTest {
     @Test
     void nothingIsArchivedWithoutAnAgent() {
         ArchiveProgress last = new ArchiveProgress(
-                1, 1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, null, new Rates(MIB, MIB), null);
+                1, 1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, PruneState.NONE, null, new Rates(MIB, MIB), null);
         assertThat(of(new StoreFacts("store", last, null, DISK)).rates()).isEqualTo(new Rates(0, MIB));
     }
 }

@@ -21,6 +21,7 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.counter.Trouble;
@@ -253,7 +254,7 @@ class ProblemTest {
                 new DiskState(FSID, 0, null, new SpaceOffer(60, 1, 1, true, obstacle), new TreeSet<>(Set.of("111111")));
         StoreFacts store = new StoreFacts(
                 "/cold",
-                new ArchiveProgress(0, FSID, agent, Map.of(), null, null, null, Rates.NONE, null),
+                new ArchiveProgress(0, FSID, agent, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
                 new ArchiveBacklog(FSID, 0, 0, DiskOnly.of(0), 0, false, false),
                 disk);
         return Problem.of(readMounts(), List.of(store), 0);
@@ -287,7 +288,7 @@ class ProblemTest {
                     ArchiveProgress.Agent.RUNNING,
                     Map.of(ArchiveTrouble.STORE, reason),
                     null,
-                    null,
+                    null, PruneState.NONE,
                     null,
                     Rates.NONE,
                     null);
@@ -307,7 +308,7 @@ class ProblemTest {
         Map<ArchiveTrouble, String> troubles = Map.of(ArchiveTrouble.UNADOPTED, "why", ArchiveTrouble.STORE, "old");
         StoreFacts store = new StoreFacts(
                 "/cold",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, troubles, null, null, null, Rates.NONE, null),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, troubles, null, null, PruneState.NONE, null, Rates.NONE, null),
                 null,
                 null);
 
@@ -325,7 +326,7 @@ class ProblemTest {
         all.remove(ArchiveTrouble.UNADOPTED);
         StoreFacts store = new StoreFacts(
                 "/tape",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, null, Rates.NONE, null),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, PruneState.NONE, null, Rates.NONE, null),
                 null,
                 null);
 
@@ -359,7 +360,7 @@ class ProblemTest {
                         "ScoutfsArchiveStoreDown");
         StoreFacts late = new StoreFacts(
                 "late",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
                 new ArchiveBacklog(1, 5, 10, DiskOnly.of(10), 1_000, false, false),
                 null);
         assertThat(Problem.of(List.of(), List.of(late), 1_000 + 6 * 3600)).isEmpty();

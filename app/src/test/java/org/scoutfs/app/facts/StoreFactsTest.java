@@ -10,11 +10,12 @@ import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskOnly;
 import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.store.PruneState;
 
 class StoreFactsTest {
     private static String text(long files, boolean more) {
         return text(
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
                 new ArchiveBacklog(1, files, 10 * files, DiskOnly.NONE, 100, more, false));
     }
 
@@ -46,7 +47,7 @@ class StoreFactsTest {
                 ArchiveProgress.Agent.RUNNING,
                 Map.of(ArchiveTrouble.DAMAGED, "/a"),
                 null,
-                null,
+                null, PruneState.NONE,
                 null,
                 Rates.NONE,
                 null);
@@ -59,7 +60,7 @@ class StoreFactsTest {
     void aStoreThatLacksReleasedFilesIsAProblem() {
         StoreFacts filling = new StoreFacts(
                 "/mnt/new",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null),
+                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
                 new ArchiveBacklog(1, 1, 10, DiskOnly.NONE, 100, false, true),
                 null);
         assertThat(Problem.of(List.of(), List.of(filling), 160))
@@ -77,7 +78,7 @@ class StoreFactsTest {
                         ArchiveProgress.Agent.RUNNING,
                         Map.of(ArchiveTrouble.DAMAGED, "/a"),
                         null,
-                        null,
+                        null, PruneState.NONE,
                         null,
                         Rates.NONE,
                         null),

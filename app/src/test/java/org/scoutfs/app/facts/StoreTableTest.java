@@ -19,6 +19,7 @@ import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.common.system.HostName;
 
 class StoreTableTest {
@@ -31,7 +32,7 @@ class StoreTableTest {
                     ArchiveProgress.Agent.RUNNING,
                     Map.of(),
                     null,
-                    null,
+                    null, PruneState.NONE,
                     null,
                     Rates.NONE,
                     new ArchiveStore.Space(8L << 40, 3L << 40)),

@@ -26,6 +26,7 @@ import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.storage.KeptVersions.Protection;
+import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountFiles;
 import org.scoutfs.common.mounts.Stall;
@@ -77,7 +78,7 @@ class StoresTest {
                 throw new IOException("down");
             }
             return new ArchiveProgress(
-                    0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, null, Rates.NONE, null);
+                    0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null);
         }
 
         @Override

@@ -2,11 +2,13 @@ package org.scoutfs.archive.sim;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -24,16 +26,15 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.agent.TapeWork;
+import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.upkeep.Retirement;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 
 /** The commands of an administrator, each as a process that runs beside all else and checks its own result. */
 final class Commands {
-    /** With this keep-past, no state of a seed expires. */
-    static final long LONG_SECONDS = TimeUnit.DAYS.toSeconds(1000);
-
     private final World world;
     private final VolumeLife life;
 
@@ -85,9 +86,10 @@ final class Commands {
                 boolean noAgent = name.equals("stage")
                         && process.hasMetIdleDrives
                         && e.getMessage().startsWith("files on tape are requested, and come when an agent");
-                boolean busy = message.matches("(another prune works|a prune or another).*") && process.hasMetLock;
-                boolean statesUnknown = message.contains("is not retired yet") && world.hasDamagedState();
-                boolean excused = statesUnknown || busy || releasedMeanwhile || damage || otherHistory || noAgent;
+                boolean busy = message.startsWith("another prune works") && process.hasMetLock;
+                boolean raised = message.startsWith("keep-past was raised") && world.keepRaisedNanos >= start;
+                
+                boolean excused = raised || busy || releasedMeanwhile || damage || otherHistory || noAgent;
                 if (!process.isKilled() && !process.isFaultIn(message) && !excused) {
                     world.found(new AssertionError(name + " fails without a fault: " + message, e));
                 }
@@ -187,10 +189,7 @@ final class Commands {
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
         long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
-            Verifier verifier =
-                    new Verifier(context, context.stores().store(store.direct().id()), repair);
-            verifier.verifyAll();
-            verifier.finish();
+            Findings verifier = TestUpkeep.verify(context, context.stores().store(store.direct().id()), new Verification.Options(repair, false, null));
             if (verifier.damaged() > 0) {
                 // A new store gets no copy of a file that was lost before.
                 boolean lacksSources = world.damaged && store.addedNanos != Long.MIN_VALUE;
@@ -212,41 +211,70 @@ final class Commands {
         });
     }
 
-    ProcessLife prune(SimulatedStore store, PruneOptions options, Consumer<Prune.Result> result) {
-        ProcessLife.Role role = options.dryRun() ? ProcessLife.Role.QUERY : ProcessLife.Role.PRUNE;
-        return start("prune", role, List.of(store), (process, context) -> {
-            world.note(store + " " + options);
-            KeptPast past = options.keepStatesSeconds() == LONG_SECONDS ? new KeptPast(world, store) : null;
-            store.hasUnfinishedPrune |= !options.dryRun();
-            Prune.Result done = new Prune(
-                            context.volume(), context.stores().all().getFirst(), process.host(), process.log, options)
-                    .run();
-            store.hasUnfinishedPrune &= options.dryRun();
-            if (!options.dryRun() && done.objects() > 0) {
-                world.count(Event.PRUNE_REMOVED);
+    ProcessLife prune(List<SimulatedStore> stores, Pruning pruning, Consumer<Map<SimulatedStore, Prune.Result>> results) {
+        ProcessLife.Role role = pruning.dryRun() ? ProcessLife.Role.QUERY : ProcessLife.Role.PRUNE;
+        return start("prune", role, world.stores, (process, context) -> {
+            world.note(stores + " " + pruning);
+            KeptPast past = pruning.keepSeconds() == Pruning.LONG_SECONDS ? new KeptPast(world) : null;
+            Map<SimulatedStore, Prune.Result> done = new LinkedHashMap<>();
+            keep(process, pruning.discards() ? Pruning.LONG_SECONDS : pruning.keepSeconds());
+            for (SimulatedStore store : pruning.dryRun() ? List.<SimulatedStore>of() : stores) {
+                store.hasUnfinishedPrune = true;
+                store.discarding = pruning.discards() ? process : store.discarding;
             }
-            if (!store.list(MovedObjects.PREFIX).isEmpty()) {
-                world.count(Event.PACK_REWRITTEN);
+            try {
+                Map<ArchiveStore, Prune.Result> all = new Prune(context, pruning.options())
+                        .run(stores.stream().map(store -> context.stores().store(store.direct().id())).toList());
+                stores.forEach(store -> done.put(store, all.get(context.stores().store(store.direct().id()))));
+            } finally {
+                stores.forEach(store -> store.endDiscard(process));
+                keep(process, Pruning.LONG_SECONDS);
             }
-            StoredTree.checkAll(world, store);
+            for (SimulatedStore store : pruning.dryRun() ? List.<SimulatedStore>of() : stores) {
+                store.hasUnfinishedPrune = false;
+                count(done.get(store), pruning);
+            }
+            for (SimulatedStore store : stores) {
+                StoredTree.checkAll(world, store);
+            }
             if (past != null) {
-                past.requireRemovedFiles();
+                past.requireVersions();
             }
-            result.accept(done);
+            results.accept(done);
         });
+    }
+
+    private void count(Prune.Result result, Pruning pruning) {
+        if (result.objects() > 0) {
+            world.count(pruning.now() || pruning.discards() ? Event.PRUNE_REMOVED : Event.CONDEMNED_REMOVED);
+        }
+        if (result.moved() > 0) {
+            world.count(Event.PACK_REWRITTEN);
+        }
+        if (result.states() > 0 && pruning.keepSeconds() == Pruning.LONG_SECONDS) {
+            world.count(Event.STATE_THINNED);
+        }
+    }
+
+    /** Sets {@code keep-past} as an administrator would have before a command. */
+    private void keep(ProcessLife process, long seconds) throws FsException {
+        process.requireAlive();
+        ArchiveSettings.change(process.machine.volume(), process.clock, Pruning.keep(seconds, process.clock.wallTime().seconds()));
+        world.keepRaisedNanos = world.nanos.getAsLong();
     }
 
     /** {@code store retire}. It may leave copies behind only if they are damaged, or it has met a fault. */
     ProcessLife retire(SimulatedStore store, SimulatedStore heir) {
         return start("retire", ProcessLife.Role.RETIRE, world.stores, (process, context) -> {
             StoreSet stores = context.stores();
-            Retirement.Result result = new Retirement(
+ keep(process, Pruning.LONG_SECONDS);
+ Retirement.Result result = new Retirement(
                             context,
                             stores.store(store.direct().id()),
                             stores.store(heir.direct().id()))
                     .run();
             world.require(
-                    result.failed() == 0 || store.everDamaged || process.isFaultIn(process.said()),
+                    result.failed() == 0 || store.everDamaged || world.hasDamagedState() || process.isFaultIn(process.said()),
                     "retire fails: %s",
                     process.said());
         });

@@ -3,11 +3,13 @@ package org.scoutfs.archive.sim;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.sim.KnownTree.Name;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -15,6 +17,8 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.upkeep.Prune;
 
 /** Prunes stores that nothing else uses: the dry run is exact, and little more stays than is needed. */
@@ -22,39 +26,80 @@ final class FinalPrune {
     /** What a small object has beside its contents, with its share of a pack's index. */
     private static final long OBJECT_BYTES = 256;
 
-    private FinalPrune() {}
+    private static final long DAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+ private FinalPrune() {}
 
     static void run(World world, VolumeLife life) throws Exception {
         // States from a clock that was a little ahead hold those after them back until that time has come.
         life.skipDays(1);
         removeFiles(world, life);
         life.skipDays(3);
+        if (world.oneIn(4)) {
+            leaveToAgents(world, life);
+        } else if (world.oneIn(2)) {
+            compareWithDryRun(world, life, true);
+        } else {
+            compareWithDryRun(world, life, false);
+            life.skipDays(3);
+            compareWithDryRun(world, life, false);
+        }
         for (SimulatedStore store : world.stores) {
-            Prune.Result[] results = new Prune.Result[2];
-            SortedMap<String, Long> before = contents(store);
-            int states = store.catalog().allStates().size();
-            long minAge = TimeUnit.DAYS.toSeconds(1);
-            life.await(
-                    life.commands.prune(store, new PruneOptions(minAge, minAge, true), result -> results[0] = result));
-            life.await(
-                    life.commands.prune(store, new PruneOptions(minAge, minAge, false), result -> results[1] = result));
-            // a dry run reads no contents, so it cannot know that a pack is too damaged to be written anew
-            boolean foundDamage = world.damaged && results[1].problems() > results[0].problems();
-            world.require(
-                    results[0].equals(results[1]) || foundDamage,
-                    "the dry run has announced %s, prune has done %s",
-                    results[0],
-                    results[1]);
-            world.require(
-                    states - store.catalog().allStates().size() == results[1].states(),
-                    "%s of %d states leaves %s",
-                    results[1],
-                    states,
-                    store.catalog().states());
-            world.require(bytes(contents(store)) <= bytes(before), "prune has made %s larger", store);
-            world.count(Event.DRY_RUN_COMPARED);
             requireSmall(world, life, store);
         }
+    }
+
+    private static void compareWithDryRun(World world, VolumeLife life, boolean now) throws Exception {
+        Map<SimulatedStore, Prune.Result> announced = new HashMap<>();
+        Map<SimulatedStore, Prune.Result> done = new HashMap<>();
+        Map<SimulatedStore, Long> bytes = new HashMap<>();
+        Map<SimulatedStore, Integer> states = new HashMap<>();
+        for (SimulatedStore store : world.stores) {
+            bytes.put(store, bytes(contents(store)));
+            states.put(store, store.catalog().allStates().size());
+        }
+        life.await(life.commands.prune(world.stores, new Pruning(DAY_SECONDS, DAY_SECONDS, true, now, false), announced::putAll));
+        life.await(life.commands.prune(world.stores, new Pruning(DAY_SECONDS, DAY_SECONDS, false, now, false), done::putAll));
+        for (SimulatedStore store : world.stores) {
+            Prune.Result would = announced.get(store);
+            Prune.Result result = done.get(store);
+            // a dry run reads no contents, so it cannot know that a pack is too damaged to be written anew
+            boolean foundDamage = world.damaged && result.problems() > would.problems();
+            world.require(amounts(would).equals(amounts(result)) || foundDamage, "the dry run has announced %s, prune has done %s", would, result);
+            world.require(states.get(store) - store.catalog().allStates().size() == result.states(), "%s of %d states leaves %s", result, states.get(store), store.catalog().states());
+            world.require(bytes(contents(store)) <= bytes.get(store) || !now && result.moved() > 0, "prune has made %s larger", store);
+        }
+        world.count(Event.DRY_RUN_COMPARED);
+    }
+
+    /** The time at which the condemned objects are due depends on the second of the run. */
+    private static List<Long> amounts(Prune.Result result) {
+        return List.of(result.objects(), result.bytes(), result.states(), result.kept(), result.moved(), result.problems(),
+                result.condemned().states(), result.condemned().copies(), result.condemned().bytes());
+    }
+
+    /** The agents prune each week without any command. */
+    private static void leaveToAgents(World world, VolumeLife life) throws Exception {
+        Calm calm = new Calm(world, life);
+        life.change(Pruning.keep(DAY_SECONDS, world.seconds()));
+        life.setPolicy(ReleasePolicy.NEVER);
+        life.agents.startAll(false);
+        for (int week = 0; week < 3; week++) {
+            life.skipDays(8);
+            long start = world.seconds();
+            for (SimulatedStore store : world.stores) {
+                calm.poll("an agent has verified " + store, 2 * VolumeLife.PROGRESS_NANOS, () -> {
+                    VerifyState state = VerifyState.read(store.plain());
+                    return state != null && state.activeSeconds() >= start;
+                });
+                if (week > 0) {
+                    calm.poll("an agent has pruned " + store, VolumeLife.PROGRESS_NANOS, () -> PruneState.read(store.plain()).triedSeconds() >= start);
+                }
+            }
+        }
+        calm.stopAgents();
+        life.change(Pruning.keep(Pruning.LONG_SECONDS, world.seconds()));
+        world.count(Event.PRUNED_BY_AGENT);
     }
 
     /** So that packs are mostly dead, and removed files are still in segments of the latest state. */
@@ -86,7 +131,7 @@ final class FinalPrune {
             if (inode.stored().item().size() == 0) {
                 for (ArchiveRecord last :
                         ArchiveRecord.all(inode.ino(), inode.stored()).keySet()) {
-                    needed.add(new Inheritance(store.direct(), last.store()).find(last));
+                    needed.add(store.inherited(last));
                 }
             }
         }

@@ -3,14 +3,13 @@ package org.scoutfs.archive.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.NewRecord;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.FsException;
 
-/** Two defects that have destroyed data, as {@link ArchiveMistakesTest} plants them again. */
+/** A defect that has destroyed data, as {@link ArchiveMistakesTest} plants it again. */
 public final class FormerDefects {
     private FormerDefects() {}
 
@@ -28,8 +27,4 @@ public final class FormerDefects {
         return volume.recordCopies(blind);
     }
 
-    /** Reads no inherited state, so that only the lists say what is needed. */
-    public static List<String> readCatalog(NeedReader reader, long writer, ObjectStorage control) {
-        return List.of();
-    }
 }

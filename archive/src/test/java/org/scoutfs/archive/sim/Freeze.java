@@ -51,9 +51,11 @@ final class Freeze {
         life.advance(kind == Event.MOVER_FROZEN ? TAKEOVER_NANOS : WAIT_NANOS);
         life.skipDays(2);
         long day = TimeUnit.DAYS.toSeconds(1);
-        for (SimulatedStore store : world.stores) {
-            life.finish(life.commands.prune(
-                    store, new PruneOptions(day, world.oneIn(2) ? day : Commands.LONG_SECONDS, false), _ -> {}));
+        Pruning pruning = new Pruning(day, world.oneIn(2) ? day : Pruning.LONG_SECONDS, false, world.oneIn(2), false);
+        life.finish(life.commands.prune(world.stores, pruning, _ -> {}));
+        if (!pruning.now()) {
+            life.skipDays(3);
+            life.finish(life.commands.prune(world.stores, pruning, _ -> {}));
         }
         victim.thaw();
         life.advance(WAIT_NANOS / 2);
@@ -79,7 +81,7 @@ final class Freeze {
         return switch (world.random.nextInt(3)) {
             case 0 -> life.commands.release(false);
             case 1 -> life.commands.verify(store, true, _ -> {});
-            default -> life.commands.prune(store, new PruneOptions(0, 0, false), _ -> {});
+            default -> life.commands.prune(world.stores, Pruning.atOnce(0, 0), _ -> {});
         };
     }
 }

@@ -1,96 +1,79 @@
 package org.scoutfs.archive.sim;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import org.scoutfs.archive.catalog.Catalog;
-import org.scoutfs.archive.catalog.CatalogLookup;
+import java.util.function.Predicate;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.error.FsException;
 
-/**
- * Checks what a store keeps beyond its whole states: the last versions of removed files, and the pasts of retired
- * stores.
- */
+/** Checks that the stores keep all archived versions that the states have, also those of retired stores. */
 final class KeptPast {
     private final World world;
-    private final SimulatedStore store;
-    /** The last record of each inode of the present history. */
-    private final Map<Long, ArchiveRecord> last = new TreeMap<>();
 
-    /** Notes the removed files of the states that a store has now. */
-    KeptPast(World world, SimulatedStore store) throws FsException, IOException {
+    /** The copies that the stores had for their states when this was made. */
+    private final Map<ArchiveRecord, SimulatedStore> versions = new LinkedHashMap<>();
+
+    KeptPast(World world) throws FsException, IOException {
         this.world = world;
-        this.store = store;
-        List<CatalogState> states =
-                store.hasDamagedSegment() ? List.of() : store.catalog().lastHistory();
-        for (CatalogState state : states) {
-            for (SeenTree.Inode inode : kept(store.catalog(), state)) {
-                ArchiveRecord record = ArchiveRecord.of(inode.ino(), inode.stored(), store.direct());
-                last.compute(inode.ino(), (_, _) -> state.equals(states.getLast()) ? null : record);
+        for (SimulatedStore store : world.stores) {
+            for (ArchiveRecord record : records(store, state -> !store.hasGivenUp(state) && !world.prunedStates.contains(state))) {
+                if (record.store() == store.direct().id() && store.read(record) != null) {
+                    versions.put(record, store);
+                }
             }
         }
     }
 
-    private static List<SeenTree.Inode> kept(Catalog catalog, CatalogState state) throws FsException, IOException {
-        CatalogLookup lookup = catalog.lookup(state);
-        List<SeenTree.Inode> kept = new ArrayList<>();
-        for (SeenTree.Inode inode : SeenTree.of(lookup).paths.values()) {
-            if (lookup.keeps(inode.ino())) {
-                kept.add(inode);
+    /** Returns the records of the sound states of a store. */
+    private static Set<ArchiveRecord> records(SimulatedStore store, Predicate<CatalogState> which) throws FsException, IOException {
+        Set<ArchiveRecord> records = new LinkedHashSet<>();
+        for (CatalogState state : store.catalog().states()) {
+            if (which.test(state) && !store.wasDamaged(state)) {
+                for (SeenTree.Inode inode : SeenTree.of(store.catalog().lookup(state)).paths.values()) {
+                    records.addAll(ArchiveRecord.all(inode.ino(), inode.stored()).keySet());
+                }
             }
         }
-        return kept;
+        return records;
     }
 
-    /** However prune has thinned the states, one of them still has each of these files. */
-    void requireRemovedFiles() throws FsException, IOException {
-        Set<ArchiveRecord> named = new HashSet<>();
-        List<String> gaps = store.catalog()
-                .forEachInode((_, ino, inode) ->
-                        named.addAll(ArchiveRecord.all(ino, inode).keySet()));
-        for (ArchiveRecord record : last.values()) {
-            world.require(
-                    (named.contains(record) || !gaps.isEmpty())
-                            && (store.read(record) != null || store.wasDamaged(record)),
-                    "%s has lost the last version of a removed file: %s",
-                    store,
-                    record.location());
+    /** However prune has thinned the states, one of them still names each of these versions, and its copy is there. */
+    void requireVersions() throws FsException, IOException {
+        Set<ObjectName> named = new HashSet<>();
+        for (SimulatedStore store : world.stores) {
+            records(store, _ -> true).forEach(record -> named.add(record.object()));
         }
-        if (store.catalog().allStates().stream().anyMatch(CatalogState::thinned)) {
-            world.count(Event.STATE_THINNED);
+        for (Map.Entry<ArchiveRecord, SimulatedStore> version : versions.entrySet()) {
+            ArchiveRecord record = version.getKey();
+            SimulatedStore store = version.getValue();
+            world.require((named.contains(record.object()) || world.hasDamagedState()) && (store.read(record) != null || store.wasDamaged(record)),
+                    "%s has lost an archived version: %s", store, record.location());
         }
     }
 
-    static Inheritance inheritance(SimulatedStore retired) {
-        return new Inheritance(retired.heir.direct(), retired.direct().id());
-    }
-
-    /** Each state that the heir still has of a retired store has the contents that it has in that store. */
+    /** The heir has the contents that a retired store has for each state, unless the state has a later version of that file. */
     static void requireInherited(World world, SimulatedStore retired) throws FsException, IOException {
-        Inheritance inherited = inheritance(retired);
-        Catalog catalog = SimulatedStore.catalog(inherited.storage());
-        for (CatalogState state : catalog.allStates()) {
-            for (SeenTree.Inode inode : kept(catalog, state)) {
-                for (ArchiveRecord record : Arrays.asList(
-                        ArchiveRecord.of(inode.ino(), inode.stored(), retired.direct()),
-                        ArchiveRecord.interim(inode.ino(), inode.stored(), retired.direct()))) {
-                    SparseBytes bytes = record == null ? null : retired.read(record);
+        SimulatedStore heir = retired.heir;
+        for (CatalogState state : heir.catalog().states()) {
+            if (heir.wasDamaged(state) || heir.hasGivenUp(state) || retired.hasGivenUp(state) || world.prunedStates.contains(state)) {
+                continue;
+            }
+            for (SeenTree.Inode inode : SeenTree.of(heir.catalog().lookup(state)).paths.values()) {
+                Map<ArchiveRecord, Boolean> all = ArchiveRecord.all(inode.ino(), inode.stored());
+                for (ArchiveRecord record : all.keySet()) {
+                    boolean counts = record.store() == retired.direct().id()
+                            && all.entrySet().stream().noneMatch(other -> !other.getValue() && other.getKey().version() > record.version());
+                    SparseBytes bytes = counts ? retired.read(record) : null;
                     if (bytes != null) {
-                        ArchiveRecord copy = inherited.find(record);
-                        world.require(
-                                copy != null
-                                        && (bytes.equals(retired.heir.read(copy)) || retired.heir.wasDamaged(copy)),
-                                "%s has lost the inherited %s of %s",
-                                retired.heir,
-                                record.location(),
-                                state);
+                        ArchiveRecord copy = heir.inherited(record);
+                        world.require(copy != null && (bytes.equals(heir.read(copy)) || heir.wasDamaged(copy)),
+                                "%s has lost the inherited %s of %s", heir, record.location(), state);
                         world.count(Event.INHERITED_COPY_CHECKED);
                     }
                 }

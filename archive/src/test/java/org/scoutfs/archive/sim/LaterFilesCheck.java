@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.StateObjects;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.SourceFile;
@@ -51,6 +53,7 @@ final class LaterFilesCheck {
         }
         world.count(Event.LATER_FILES_RESTORED);
         StateObjects.delete(store.objects, List.of(latest));
+ store.objects.delete(ExpectedStates.NOTES);
     }
 
     /**

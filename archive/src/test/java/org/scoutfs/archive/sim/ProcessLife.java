@@ -37,7 +37,7 @@ final class ProcessLife {
     /** Once a store is open, a command waits so long for the others. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final Pattern DISAGREEMENT = Pattern.compile("was about to be destroyed.* of inode (\\d+)");
+    private static final Pattern DISAGREEMENT = Pattern.compile("was about to be destroyed(?:.* of inode (\\d+))?");
 
     final World world;
     final Role role;
@@ -132,7 +132,7 @@ final class ProcessLife {
         boolean mayOrderRestores() {
             String thread = purposeOfThread();
             return switch (this) {
-                case AGENT -> thread.matches("archive-(stage|request|copy|tape|recall|job).*");
+                case AGENT -> thread.matches("archive-(stage|request|copy|tape|recall|job|upkeep).*");
                 case STAGE, VERIFY, RESTORE, RETIRE, JOB -> true;
                 case RELEASE, PRUNE, QUERY -> false;
             };
@@ -297,6 +297,11 @@ final class ProcessLife {
         return failure;
     }
 
+    /** Whether the present thread is that of a prune, or of an agent's upkeep. */
+    boolean isPruning() {
+        return role == Role.PRUNE || Role.purposeOfThread().startsWith("archive-upkeep");
+    }
+
     boolean isKilled() {
         return killed || machine.node.isCut();
     }
@@ -439,8 +444,7 @@ final class ProcessLife {
                 world.require(
                         !wanted.find()
                                 || hasMetWrongControl
-                                || world.stores.stream()
-                                        .anyMatch(store -> store.hasDamagedCopyOf(Long.parseLong(wanted.group(1)))),
+                                || wanted.group(1) != null && world.stores.stream().anyMatch(store -> store.hasDamagedCopyOf(Long.parseLong(wanted.group(1)))),
                         "the gate disagrees: %s",
                         line);
                 if (line.contains("a new history begins")) {

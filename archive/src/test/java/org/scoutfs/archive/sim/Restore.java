@@ -3,13 +3,15 @@ package org.scoutfs.archive.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Catalogs;
 import org.scoutfs.archive.pool.StoreOpener;
@@ -59,7 +61,7 @@ final class Restore {
     private @Nullable CatalogState soundState(SimulatedStore store) throws IOException {
         CatalogState found =
                 at == null ? store.catalog().latest() : store.catalog().at(at);
-        return found == null || store.wasDamaged(found) ? null : found;
+        return found == null || store.wasDamaged(found) || store.hasGivenUp(found) ? null : found;
     }
 
     /** Restores from stores that are read-only, and reads all files. Leaves the world as it was. */
@@ -129,8 +131,10 @@ final class Restore {
                 assertThat(result.leftOut()).isZero();
                 ArchiveSettings.change(
                         volume, stores.clock(), present -> present.stores().isEmpty() ? stores.settings() : present);
+                HistoryId history = HistoryId.after(world.published.keySet().stream().map(CatalogState::history).max(Comparator.naturalOrder()).orElseThrow(), process.host());
+                List<Catalog> catalogs = stores.all().stream().map(store -> Catalog.of(store, process.host())).toList();
                 for (ArchiveStore store : drill ? List.<ArchiveStore>of() : stores.all()) {
-                    Handover.giveToRestored(process.host(), store, state, life.fsid);
+                    Handover.giveToRestored(process.host(), store, state, history, catalogs, life.fsid);
                 }
             }
         }));
@@ -177,8 +181,8 @@ final class Restore {
         RestorePlan plan = catalogs.use(at, (catalog, tried) -> RestorePlan.ofVolume(stores, catalog, tried));
         state = plan.state();
         for (SimulatedStore store :
-                Stream.concat(world.retired.stream(), world.stores.stream()).toList()) {
-            source = store.catalog().states().contains(state) ? store : source;
+                world.stores.reversed()) {
+ source = store.catalog().has(state) && !store.wasDamaged(state) ? store : source;
         }
         world.note("restore of " + state + " of " + source);
         if (!state.equals(source.catalog().latest())) {
@@ -202,8 +206,7 @@ final class Restore {
             if (other != null
                     && !ties
                     && !renewed
-                    && !source.misdated.contains(state)
-                    && !store.misdated.contains(other)) {
+                    && !world.misdated.contains(state) && !world.misdated.contains(other)) {
                 TreeHistory.Span moments = new StoredTree(world, store, other, List.of(store)).moments;
                 world.require(
                         chosen.moments.last() >= moments.first(),

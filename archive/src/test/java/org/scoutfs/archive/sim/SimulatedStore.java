@@ -18,7 +18,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.TestKeys;
 import org.scoutfs.archive.TestStores;
@@ -42,6 +41,7 @@ import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StagedParts;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.Table;
 import org.scoutfs.archive.tape.cartridges.TapeSettings;
 import org.scoutfs.archive.transfer.StoreLinks;
 import org.scoutfs.error.FsException;
@@ -112,15 +112,6 @@ sealed class SimulatedStore permits TapeStore {
     /** From when objects whose restore was ordered can be read. */
     final Map<String, Long> restores = new HashMap<>();
 
-    /** The last moment that there was when each state of the catalog was written. */
-    final Map<CatalogState, Integer> published = new HashMap<>();
-
-    /** The states whose time is not that at which the volume had their tree. */
-    final Set<CatalogState> misdated = new HashSet<>();
-
-    /** The moments that each state was found to be of. */
-    final Map<CatalogState, TreeHistory.Span> found = new HashMap<>();
-
     /** Contents that status called archived, and the moment from which their records were durable. */
     final Map<Contents, Integer> promisedContents = new HashMap<>();
 
@@ -166,8 +157,11 @@ sealed class SimulatedStore permits TapeStore {
     /** Whether a prune may have given states up, and not removed them. Their loss would be no damage. */
     boolean hasUnfinishedPrune;
 
-    /** The names of the states that a prune has deleted. */
-    final Set<String> prunedStates = new HashSet<>();
+    /** The prune that is giving up the past of this store, or was killed at that. */
+    @Nullable ProcessLife discarding;
+
+    /** The states whose contents such a prune may have deleted. */
+    private final Set<CatalogState> discarded = new HashSet<>();
 
     /** @param directory null for a store in memory */
     SimulatedStore(World world, int id, long fsid, @Nullable Path directory) throws IOException {
@@ -301,16 +295,35 @@ sealed class SimulatedStore permits TapeStore {
         modified.put(object, world.seconds());
         restores.remove(object);
         wrong.changed(object, objects);
-        if (isContents(object) || object.startsWith(MovedObjects.PREFIX)) {
+        CatalogState state = CatalogState.parse(object);
+        damagedSegments.remove(object);
+        if (isContents(object) || object.startsWith(Table.FOLDER)) {
             copies.clear();
-        } else if (object.startsWith("catalog/states/")) {
-            for (CatalogState state : catalog().states()) {
-                if (published.putIfAbsent(state, world.history.last()) == null
-                        && Math.abs(state.unixSeconds() - world.seconds()) > MAX_STATE_SECONDS) {
-                    misdated.add(state);
-                }
-            }
+        } else if (state != null && world.published.putIfAbsent(state, world.history.last()) == null
+                && Math.abs(state.unixSeconds() - world.seconds()) > MAX_STATE_SECONDS) {
+            world.misdated.add(state);
         }
+    }
+
+    /** Notes which states a prune that has ended may have given up: all but the latest, unless the store was full. */
+    void endDiscard(ProcessLife process) {
+        if (discarding == process) {
+            discarded.addAll(discardable(process));
+            discarding = null;
+        }
+    }
+
+    private List<CatalogState> discardable(ProcessLife process) {
+        List<CatalogState> all = List.copyOf(world.published.keySet());
+        return all.subList(0, Math.max(0, all.size() - (process.faultyStores.contains(this) ? 0 : 1)));
+    }
+
+    /** Whether this store no longer has to have the contents of a state. */
+    boolean hasGivenUp(CatalogState state) {
+        if (discarding != null && discarding.isEnded()) {
+            endDiscard(discarding);
+        }
+        return discarded.contains(state) || discarding != null && discardable(discarding).contains(state);
     }
 
     /** Objects of version 1 are written past the storage: they count as written when they are first seen. */
@@ -379,14 +392,20 @@ sealed class SimulatedStore permits TapeStore {
 
     /** Where a copy is now; null in a store of version 1, and if it is missing. */
     CopyLocation.@Nullable Part part(ArchiveRecord record) throws IOException {
-        CopyLocation.Part part = record.location().in();
-        while (part != null
-                && (objects.info(part.object()) == null
-                        || direct.moved().replacement(part) != null
-                                && damagedIn.getOrDefault(record.object(), "").equals(part.object()))) {
-            part = direct.moved().read(part.object()).get(part.offset());
-        }
-        return part;
+        CopyLocation row = row(record);
+        CopyLocation.Part part = row != null && row.in() != null && objects.info(row.object()) != null ? row.in() : record.location().in();
+        return part == null || objects.info(part.object()) == null ? null : part;
+    }
+
+    private @Nullable CopyLocation row(ArchiveRecord record) throws IOException {
+        Table table = ArchiveStore.open(objects, _ -> objects, 0).table();
+        return table.refresh() ? table.lookUp(record.object()) : null;
+    }
+
+    /** Returns the record by which this store has the contents of another one's record; null if it lacks them. */
+    @Nullable ArchiveRecord inherited(ArchiveRecord record) throws IOException {
+        CopyLocation row = row(record);
+        return row == null ? null : record.copiedTo(direct, row, record.archivedSeconds());
     }
 
     Costs costs() {
@@ -490,7 +509,7 @@ sealed class SimulatedStore permits TapeStore {
 
     /** Whether a message names an object or a segment that was damaged. */
     boolean isDamageIn(String message) {
-        return Stream.concat(damagedObjects.stream(), damagedSegments.stream())
+        return damagedObjects.stream()
                 .anyMatch(object -> message.contains(object.substring(object.lastIndexOf('/') + 1)));
     }
 
@@ -506,11 +525,7 @@ sealed class SimulatedStore permits TapeStore {
 
     /** The segments that a state names. */
     private List<String> segments(CatalogState state) throws IOException {
-        String number = "-%08x-%016x-%016x".formatted(state.number(), state.seq(), state.id());
-        String text = new String(
-                plain().get("catalog/%s/%012d%s"
-                        .formatted(state.thinned() ? "ended" : "states", state.unixSeconds(), number)),
-                UTF_8);
+        String text = new String(plain().get(state.name()), UTF_8);
         return text.lines()
                 .filter(line -> line.matches("\\p{XDigit}{16} .*"))
                 .map(line -> "catalog/segments/" + line.substring(0, 16))
@@ -521,6 +536,7 @@ sealed class SimulatedStore permits TapeStore {
         String segment = world.any(segments(state));
         flip(segment, world.random.nextLong(objects.info(segment).bytes()));
         damagedSegments.add(segment);
+ damagedObjects.add(segment);
         noteDamage();
         world.count(Event.CATALOG_DAMAGED);
         world.note(name + " " + segment);
@@ -530,8 +546,8 @@ sealed class SimulatedStore permits TapeStore {
         return !damagedSegments.isEmpty() && segments(state).stream().anyMatch(damagedSegments::contains);
     }
 
-    boolean hasDamagedSegment() throws IOException {
-        return list("catalog/segments/").keySet().stream().anyMatch(damagedSegments::contains);
+    boolean hasDamagedSegment() {
+        return !damagedSegments.isEmpty();
     }
 
     @Override

@@ -77,7 +77,8 @@ final class StoreChanges {
         world.retired.add(store);
         drop(store);
         List<CatalogState> inherited =
-                SimulatedStore.catalog(KeptPast.inheritance(store).storage()).allStates();
+                new ArrayList<>(store.heir.catalog().allStates());
+ inherited.addAll(world.prunedStates);
         world.require(inherited.containsAll(states), "the heir has %s of %s", inherited, states);
         StoredTree.checkAll(world, store.heir);
         world.count(Event.STORE_RETIRED);

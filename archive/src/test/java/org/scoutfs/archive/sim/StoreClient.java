@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.LockOwner;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -286,8 +287,8 @@ final class StoreClient implements ObjectStorage {
             requireWritable(name);
             objects.delete(List.of(name));
             store.changed(name);
-            if (process.role == ProcessLife.Role.PRUNE && name.startsWith("catalog/states/")) {
-                store.prunedStates.add(name);
+            if (name.startsWith(CatalogState.FOLDER) && process.isPruning()) {
+                world().prunedStates.add(CatalogState.parse(name));
             }
             if (store.versioned && SimulatedStore.isContents(name)) {
                 world().count(Event.DELETED_IN_VERSIONED_STORE);

@@ -17,6 +17,7 @@ import org.scoutfs.archive.restore.Outcome;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.sim.KnownTree.Contents;
 import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
@@ -39,8 +40,8 @@ final class StoredTree {
     /** Inodes whose only copies another store had, and has pruned. */
     private final Set<Long> pruned = new HashSet<>();
 
-    /** All that its inodes have. */
-    private final Set<ArchiveRecord> records = new HashSet<>();
+    /** The names of all contents that its inodes have records of. */
+    private final Set<ObjectName> names = new HashSet<>();
 
     private record Copy(SimulatedStore store, ArchiveRecord record, boolean interim) {}
 
@@ -50,13 +51,13 @@ final class StoredTree {
         this.world = world;
         this.name = state + " of " + store;
         SeenTree seen = SeenTree.of(store.catalog().lookup(state));
-        moments = store.found.computeIfAbsent(
-                state, _ -> world.history.find(seen, new TreeHistory.Span(0, store.published.get(state)), name));
+        moments = world.found.computeIfAbsent(
+                state, _ -> world.history.find(seen, new TreeHistory.Span(0, world.published.get(state)), name));
         then = world.history.at(moments.last());
         for (Map.Entry<String, Node> path : then.paths().entrySet()) {
             Node node = path.getValue();
             if (node.isRegular() && node.contents.bytes.size > 0) {
-                copies.put(node.id, latest(seen.paths.get(path.getKey()), store, stores));
+                copies.put(node.id, latest(seen.paths.get(path.getKey()), state, store, stores));
                 check(node, stores);
             }
         }
@@ -73,8 +74,8 @@ final class StoredTree {
         }
         world.require(store.promisedMoment == 0 || !states.isEmpty(), "%s has lost all states", store);
         for (CatalogState state : states) {
-            if (!store.wasDamaged(state)) {
-                StoredTree stored = new StoredTree(world, store, state, List.of(store));
+            if (!store.wasDamaged(state) && !store.hasGivenUp(state)) {
+ StoredTree stored = new StoredTree(world, store, state, List.of(store));
                 stored.checkPlan(
                         store, RestorePlan.ofVolume(store.alone(ArchiveSettings.NONE), store.catalog(), state));
                 world.require(
@@ -93,7 +94,7 @@ final class StoredTree {
         return state == null || store.wasDamaged(state) ? null : new StoredTree(world, store, state, List.of(store));
     }
 
-    private List<Copy> latest(SeenTree.Inode inode, SimulatedStore own, List<SimulatedStore> stores)
+    private List<Copy> latest(SeenTree.Inode inode, CatalogState state, SimulatedStore own, List<SimulatedStore> stores)
             throws IOException {
         List<Copy> all = new ArrayList<>();
         for (SimulatedStore store : stores) {
@@ -106,11 +107,12 @@ final class StoredTree {
                 addInherited(retired, inode, all);
             }
         }
-        all.forEach(copy -> records.add(copy.record));
+        all.forEach(copy -> names.add(copy.record.object()));
+ ArchiveRecord.all(inode.ino(), inode.stored()).keySet().forEach(record -> names.add(record.object()));
         int gone = 0;
         for (Copy copy : all) {
-            // prune keeps what the states of its own store need
-            if (copy.store != own && !copy.store.wasDamaged(copy.record) && copy.store.read(copy.record) == null) {
+            // A store may have pruned a state that another one still has, or have given up its past alone.
+            if ((copy.store != own && world.prunedStates.contains(state) || copy.store.hasGivenUp(state)) && !copy.store.wasDamaged(copy.record) && copy.store.read(copy.record) == null) {
                 copy.store.countAsDamaged(copy.record);
                 gone++;
             }
@@ -124,10 +126,8 @@ final class StoredTree {
     }
 
     private static void addInherited(SimulatedStore retired, SeenTree.Inode inode, List<Copy> all) throws IOException {
-        Inheritance inherited = KeptPast.inheritance(retired);
-        for (Map.Entry<ArchiveRecord, Boolean> record :
-                inherited.recordsIn(inode.ino(), inode.stored()).entrySet()) {
-            ArchiveRecord found = inherited.find(record.getKey());
+        for (Map.Entry<ArchiveRecord, Boolean> record : ArchiveRecord.all(inode.ino(), inode.stored()).entrySet()) {
+            ArchiveRecord found = record.getKey().store() == retired.direct().id() ? retired.heir.inherited(record.getKey()) : null;
             if (found != null) {
                 all.add(new Copy(retired.heir, found, record.getValue()));
             }
@@ -210,7 +210,7 @@ final class StoredTree {
             for (ContentsChoice.Copy chosen :
                     choice.outcome() == Outcome.EARLIER_FILE ? List.<ContentsChoice.Copy>of() : choice.copies()) {
                 Copy copy = new Copy(store, chosen.record(), chosen.interim());
-                world.require(records.contains(copy.record), "a restore of %s guesses %s for %s", name, copy, node);
+                world.require(names.contains(copy.record.object()), "a restore of %s guesses %s for %s", name, copy, node);
                 world.require(
                         contents(node, moments.first(), copy) != null,
                         "a restore of %s gives %s contents that it never had: %s",

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -101,8 +100,7 @@ final class TapeRebuild {
 
     /** A state that prune had removed has come back, and repack may have erased its copies. */
     private static void excuse(TapeStore store, CatalogState state) throws FsException, IOException {
-        String id = HexFormat.of().toHexDigits(state.id());
-        boolean pruned = store.prunedStates.stream().anyMatch(name -> name.contains(id));
+        boolean pruned = store.world.prunedStates.contains(state);
         for (SeenTree.Inode inode :
                 SeenTree.of(store.catalog().lookup(state)).paths.values()) {
             for (ArchiveRecord record : Arrays.asList(

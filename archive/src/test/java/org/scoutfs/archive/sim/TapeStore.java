@@ -312,7 +312,7 @@ final class TapeStore extends SimulatedStore {
     /** Everything in the warm place is gone. */
     void loseWarmPlace() throws IOException {
         loseDamagedIndexes();
-        ofAgents.addAll(published.keySet());
+        ofAgents.addAll(world.published.keySet());
         objects.delete(list("").keySet());
         forgetCopies();
         records.values().forEach(List::clear);

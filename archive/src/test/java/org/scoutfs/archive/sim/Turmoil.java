@@ -146,7 +146,7 @@ final class Turmoil {
         life.settle();
         TapeStore store = world.any(world.tape.tapeStores());
         life.advanceUntil(10 * MAX_PAUSE_NANOS, () -> !store.pieces.isEmpty());
-        life.finish(life.commands.prune(store, new PruneOptions(0, 0, false), _ -> {}));
+        life.finish(life.commands.prune(List.of(store), Pruning.atOnce(0, 0), _ -> {}));
         repack(store);
     }
 
@@ -173,7 +173,7 @@ final class Turmoil {
         SimulatedStore heir = world.retired.isEmpty() ? null : world.retired.getLast().heir;
         SimulatedStore store = heir != null && world.stores.contains(heir) ? heir : world.any(world.stores);
         if (store.hasUnfinishedPrune) {
-            life.finish(life.commands.prune(store, new PruneOptions(0, Commands.LONG_SECONDS, false), _ -> {}));
+            life.finish(life.commands.prune(world.stores, Pruning.atOnce(0, Pruning.LONG_SECONDS), _ -> {}));
         }
         store.wrong.begin(world, store);
         if (world.oneIn(2)) {
@@ -185,9 +185,7 @@ final class Turmoil {
             ProcessLife command = i == 1
                     ? life.commands.verify(store, world.oneIn(2), _ -> {})
                     : life.commands.prune(
-                            store,
-                            new PruneOptions(
-                                    0, world.oneIn(3) && !store.wrong.isState() ? 0 : Commands.LONG_SECONDS, false),
+                            world.stores, Pruning.atOnce(0, world.oneIn(3) && !store.wrong.isState() ? 0 : Pruning.LONG_SECONDS),
                             _ -> {});
             life.finish(command);
         }
@@ -350,8 +348,8 @@ final class Turmoil {
             return;
         }
         long minAge = world.any(List.of(0L, 0L, 10L, DAY_SECONDS));
-        PruneOptions options =
-                new PruneOptions(minAge, world.oneIn(4) ? Commands.LONG_SECONDS : minAge, world.oneIn(5));
+        boolean keeps = world.oneIn(4);
+        Pruning options = new Pruning(minAge, keeps ? Pruning.LONG_SECONDS : minAge, world.oneIn(5), !world.oneIn(4), !keeps && world.oneIn(4));
         // as the manual says: a snapshot that is older than --min-age is of no use
         boolean outlasts = snapshot != null
                 && world.seconds() - snapshot.seconds + 3600 < minAge
@@ -360,7 +358,7 @@ final class Turmoil {
         if (!life.agents.areOver()) {
             world.count(Event.PRUNE_BESIDE_AGENT);
         }
-        prune = life.commands.prune(world.any(world.stores), options, _ -> {});
+        prune = life.commands.prune(world.oneIn(3) ? List.of(world.any(world.stores)) : world.stores, options, _ -> {});
         maybeKill(prune);
     }
 

@@ -1,11 +1,12 @@
 package org.scoutfs.archive.sim;
 
 import com.google.errorprone.annotations.FormatMethod;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.host.Simulation;
 import org.scoutfs.mount.Cluster;
@@ -74,6 +76,22 @@ final class World {
     boolean hasGoneStores;
 
     long minCopies = 1;
+
+    /** When a command has last set {@code keep-past}. */
+    long keepRaisedNanos = Long.MIN_VALUE;
+
+    /** Each state of the catalog, with the last moment that there was when the first store got it. */
+    final Map<CatalogState, Integer> published = new LinkedHashMap<>();
+
+    /** The states whose time is not that at which the volume had their tree. */
+    final Set<CatalogState> misdated = new HashSet<>();
+
+    /** The moments that each state was found to be of. */
+    final Map<CatalogState, TreeHistory.Span> found = new HashMap<>();
+
+    /** The states that a prune has deleted from any store. */
+    final Set<CatalogState> prunedStates = new HashSet<>();
+
 
     /** The budget of each process for transfers. It is small enough to run out, and sets the size of batches. */
     long memoryBytes = 32L << 20;
@@ -143,14 +161,9 @@ final class World {
         return stores.stream().filter(store -> !(store instanceof TapeStore)).toList();
     }
 
-    boolean hasDamagedState() throws IOException {
-        for (SimulatedStore store : stores) {
-            if (store.hasDamagedSegment()) {
-                return true;
-            }
-        }
-        return false;
-    }
+    boolean hasDamagedState() {
+ return stores.stream().anyMatch(SimulatedStore::hasDamagedSegment);
+ }
 
     void endStoreFaults() {
         stores.forEach(store -> store.fault = SimulatedStore.Fault.NONE);

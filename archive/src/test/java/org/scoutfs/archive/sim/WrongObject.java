@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.MemoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.StoreStamps;
@@ -46,7 +47,7 @@ final class WrongObject {
             }
         }
         List<String> lists = kinds.keySet().stream()
-                .filter(kind -> kind.matches("moved/.*|.*/places"))
+                .filter(kind -> kind.matches("table|expected/.*|upkeep/condemned"))
                 .toList();
         name = world.any(kinds.get(world.any(lists.isEmpty() || world.oneIn(2) ? List.copyOf(kinds.keySet()) : lists)));
         List<byte[]> earlier = versions.getOrDefault(name, List.of());
@@ -59,13 +60,13 @@ final class WrongObject {
         }
         everWrong.add(name);
         world.hasOtherCopy |= name.startsWith(StoreStamps.FOLDER);
-        world.hasWrongControl = name.matches("(moved|tape|tables)/.*");
+        world.hasWrongControl = name.matches("(table|tape|tables)/.*");
         world.note(store + " has a wrong " + name);
     }
 
     /** A state must not expire while it is away, because it would return without its contents. */
     boolean isState() {
-        return name.matches(".*catalog/(states|ended)/.*");
+        return name.startsWith(CatalogState.FOLDER);
     }
 
     void end() {

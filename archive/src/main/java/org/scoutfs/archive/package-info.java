@@ -1,12 +1,12 @@
 /**
  * The archive: an agent copies the changed files of a volume into stores, releases their space, and stages them when
- * programs need them. The commands are in {@code org.scoutfs.app.archive}; formats and races are in
- * docs/dev/archive-store.md.
+ * programs need them. The commands are in {@code org.scoutfs.app.archive}; docs/dev/archive-design.md has the
+ * design, and docs/dev/archive-store.md the formats and races.
  *
  * <pre>
  * agent     the sessions and tasks of "archive run"
- * verify    reading copies back, and repairing them
- * retire    moving everything that one store has to another store
+ * migrate   the stores of earlier versions
+ * upkeep    verifying, repairing, pruning and retiring stores
  * status    how far archiving is, and what happens next to a file
  * copy      copying files from the volume into a store
  * past      the past of a user's own files
@@ -14,8 +14,6 @@
  * release   freeing the space of archived files
  * movers    letting the agents of other hosts move data
  * restore   turning a state of the catalog into a volume or into files
- * prune     freeing space in a store
- * inventory which copies a store needs, and for whom
  * gate      the second witness before contents are destroyed
  * files     which copies a file has and needs
  * review    keeping the marks of files up to date
@@ -29,6 +27,7 @@
  * volume    access to files by inode number
  * catalog   names and attributes at many moments
  * store     the objects and control data of one store
+ * segment   sorted records in immutable objects, and sorting
  * storage   objects in directories, and in buckets (storage.s3)
  * transfer  how many transfers are in flight, their memory and their rate
  * threads   the thread pool, which also runs in simulations
@@ -53,8 +52,9 @@
  *   <li>A copy counts only if its store is active or retiring, and it is not known to be damaged. A file needs a copy
  *       in each store of its rule, also in one that cannot be opened now. New changes are copied before the old files
  *       that a store lacks.
- *   <li>Prune removes nothing that a file or a kept state names, except that a full store may give up the copies of
- *       removed files when no past is to be kept. It moves contents, and changes no record.
+ *   <li>Prune removes nothing that a file or a kept state names, unless a store was told to give up its past. It deletes
+ *       only what an earlier run has condemned, unless it is told not to wait. It moves contents, and changes no record.
+ *   <li>The volume has one catalog. Each store gets all its states, and one store is enough for a restore.
  *   <li>Only contents are ever cold, and only staging, verifying, restoring and copying between stores order their
  *       restore.
  *   <li>An {@code FsException} from a working mount is the failure of one file. An {@code ObjectException} is the

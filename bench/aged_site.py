@@ -100,7 +100,7 @@ class Site:
         self.wait(self.agent)
         self.agent = None
 
-    def add_file(self, directory: str, stores: str = "ab", folder: str = "catalog/states/") -> Path:
+    def add_file(self, directory: str, stores: str = "ab", folder: str = "catalog/histories/") -> Path:
         """Writes a file, and waits until the running agent has given some stores a pack, and then an object in a folder."""
         self.names += 1
         path, logged = self.mount / directory / f"new-{self.names}", len(self.bucket.log)

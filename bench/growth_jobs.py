@@ -60,7 +60,7 @@ def job(site: Site, name: str) -> Iterator[None]:
 
 
 def prune(site: Site) -> None:
-    site.archive("prune", "--min-age=0", "--store", site.place("a"), *ENDPOINT)
+    site.archive("prune", "--now", "--min-age=0", "--store", site.place("a"), *ENDPOINT)
 
 
 def age(site: Site) -> None:
@@ -80,8 +80,7 @@ def age(site: Site) -> None:
     with job(site, "states with merges"):
         site.bucket.round_trip = 0
         site.pass_minutes(minutes // 2)
-    print(f"(a store has {site.count('a', 'catalog/states/')} states, {site.count('a', 'catalog/ended/')} thinned ones, {site.count('a', 'packs/')} packs,"
-          f" {site.count('a', 'moved/')} former ones, and {site.count('a', 'objects/')} other objects)")
+    print(f"(a store has {site.count('a', 'catalog/histories/')} states, {site.count('a', 'packs/')} packs, and {site.count('a', 'objects/')} other objects)")
 
 
 def daily_jobs(site: Site) -> None:

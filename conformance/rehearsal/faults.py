@@ -127,7 +127,7 @@ class Faults:
             time.sleep(seconds)
 
     def replace_directory(self) -> None:
-        """Packed and plain stores take turns. Retire refuses to run beside a prune, and half of the times it is killed and repeated."""
+        """Packed and plain stores take turns. Half of the times, retire is killed and repeated."""
         host, old = self.chance.choice(self.hosts), self.stores.directory
         new = Directory(old.number + 1, not old.packed)
         say(f"{new.name} replaces {old.name}")

@@ -6,13 +6,16 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -33,6 +36,9 @@ public final class TestStorage {
 
     /** Names of the small objects that were written, once for each time. */
     public final List<String> puts = new CopyOnWriteArrayList<>();
+
+    /** All calls that name an object or a folder, as {@code METHOD NAME}. */
+    public final List<String> requests = Collections.synchronizedList(new ArrayList<>());
 
     public final ObjectStorage storage;
 
@@ -85,9 +91,12 @@ public final class TestStorage {
         return ArchiveStore.open(storage, _ -> storage, 1, links);
     }
 
-    private Object call(Method method, Object[] arguments) throws Exception {
+    private @Nullable Object call(Method method, Object[] arguments) throws Exception {
         if (writtenSeconds != 0 && method.getName().equals("isRemote")) {
             return true;
+        }
+        if (arguments != null && arguments[0] instanceof String object) {
+            requests.add(method.getName() + " " + object);
         }
         if (method.getName().equals("put")) {
             puts.add((String) arguments[0]);
@@ -137,6 +146,18 @@ public final class TestStorage {
                                 writtenSeconds == 0 ? info.modifiedSeconds() : writtenSeconds,
                                 tellsCold && cold.test(name),
                                 checksum(name));
+            }
+            case "forEach" -> {
+                ObjectStorage.Visitor visitor = (ObjectStorage.Visitor) arguments[1];
+                directory.forEach(
+                        name,
+                        info -> visitor.visit(new ObjectStorage.Info(
+                                info.name(),
+                                info.bytes(),
+                                info.modifiedSeconds(),
+                                tellsCold && cold.test(info.name()),
+                                "")));
+                return null;
             }
             default -> {}
         }

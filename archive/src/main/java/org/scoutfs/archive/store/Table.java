@@ -3,6 +3,7 @@ package org.scoutfs.archive.store;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -49,6 +50,7 @@ public final class Table {
 
     private static final Pattern NAME = Pattern.compile(FOLDER + "(\\p{XDigit}{8})-(\\p{XDigit}{16})");
     private static final MergeRule RULE = new MergeRule(4);
+    private static final int MAX_ATTEMPTS = 10;
     private static final int CACHED_BLOCKS = 16;
     private static final int READ_AHEAD_BYTES = 1 << 20;
     private static final long MEMORY_BYTES = 16 << 20;
@@ -281,14 +283,7 @@ public final class Table {
         for (List<Listed> listed = list(), before = List.of(); !listed.equals(before); ) {
             read.clear();
             for (Listed one : listed.reversed()) {
-                try {
-                    for (RecordCursor rows = cursor(one); rows.get() != null; rows.next()) {
-                        visitor.row(Row.decode(Objects.requireNonNull(rows.get())));
-                    }
-                    read.put(one.name(), true);
-                } catch (DamagedObjectException e) {
-                    read.put(one.name(), false);
-                }
+                read.put(one.name(), read(one, visitor));
             }
             before = listed;
             // A segment that has vanished was merged into a new one.
@@ -297,19 +292,49 @@ public final class Table {
         return read;
     }
 
+    /** Returns whether the segment is sound. If not, lookups may not find even the rows that were visited. */
+    private boolean read(Listed one, Visitor visitor) throws IOException {
+        try {
+            for (RecordCursor rows = cursor(one); rows.get() != null; rows.next()) {
+                visitor.row(Row.decode(Objects.requireNonNull(rows.get())));
+            }
+            return true;
+        } catch (DamagedObjectException e) {
+            return false;
+        }
+    }
+
     /** Adds rows durably, and empties them. Their copies must be durable already. */
     public void add(Rows rows) throws IOException {
         if (rows.isEmpty()) {
             return;
         }
-        List<Listed> all = new ArrayList<>(list());
-        all.addFirst(save(all.isEmpty() ? 0 : all.getFirst().number + 1, rows.sorted.sorted(), rows.sorted.unpacked()));
+        List<Listed> all = list();
+        // A segment of another process may hold older rows that it has merged, so the new one must be above all others.
+        for (int attempt = 1; ; attempt++) {
+            int number = all.isEmpty() ? 0 : all.getFirst().number + 1;
+            try {
+                Listed own = save(number, rows.sorted.sorted(), rows.sorted.unpacked());
+                all = list();
+                if (attempt == MAX_ATTEMPTS
+                        || all.stream()
+                                .allMatch(
+                                        one -> one.number < number || one.name().equals(own.name()))) {
+                    break;
+                }
+            } catch (NoSuchFileException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+                all = list();
+            }
+        }
         rows.close();
         List<Listed> due = all.subList(
                 0, RULE.segmentsToMerge(all.stream().map(Listed::segment).toList()));
         try {
             merge(due);
-        } catch (DamagedObjectException e) {
+        } catch (DamagedObjectException | NoSuchFileException e) {
             // Another process has merged these segments, or prune will replace the damaged one.
         }
     }
@@ -325,6 +350,16 @@ public final class Table {
                     30 * due.stream().mapToLong(one -> one.segment.bytes()).sum();
             Listed _ = save(due.getFirst().number, new MergedCursor(cursors), unpacked);
             storage.get().delete(due.stream().map(Listed::name).toList());
+        }
+    }
+
+    /** Replaces a damaged segment with one that has the rows before the damage. */
+    public void salvage(String segment) throws IOException {
+        try (Rows rows = new Rows()) {
+            for (Listed one : list()) {
+                boolean _ = one.name().equals(segment) && read(one, row -> rows.add(row.name, row.at));
+            }
+            replace(List.of(segment), rows);
         }
     }
 
@@ -346,7 +381,11 @@ public final class Table {
         storage.get().delete(segments);
     }
 
-    /** Writes a segment, and reads it back. */
+    /**
+     * Writes a segment, and reads it back.
+     *
+     * @throws NoSuchFileException if another process has merged it before that
+     */
     private Listed save(int number, RecordCursor rows, long unpacked) throws IOException {
         long id = ids.getAsLong();
         Listed saved;
@@ -354,10 +393,14 @@ public final class Table {
             saved = new Listed(number, write(rows, upload::write, id));
             upload.finish();
         }
-        storage.get().makeDurable(saved.name());
-        RecordCursor back = cursor(saved);
-        while (back.get() != null) {
-            back.next();
+        try {
+            storage.get().makeDurable(saved.name());
+            RecordCursor back = cursor(saved);
+            while (back.get() != null) {
+                back.next();
+            }
+        } catch (IOException e) {
+            throw storage.get().info(saved.name()) == null ? new NoSuchFileException(saved.name()) : e;
         }
         return saved;
     }

@@ -5,7 +5,9 @@ import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -131,14 +133,20 @@ public final class RecordCheck {
     /** @param seconds a Unix time; copies that were made before it are not checked */
     private Set<Long> checkFiles(List<FileFacts> files, long seconds) throws FsException, IOException {
         List<Long> doubtful = new ArrayList<>();
+        Map<ArchiveRecord, DamagedObjectException> known = new HashMap<>();
         for (FileFacts file : files) {
             String text = file.attribute(store.recordName());
             ArchiveRecord record = ArchiveRecord.parseIfOwn(text, file.ino(), store);
-            if (record == null ? NONE.equals(text) : record.archivedSeconds() >= seconds && damageOf(record) != null) {
+            DamagedObjectException damage =
+                    record == null || record.archivedSeconds() < seconds ? null : damageOf(record);
+            if (damage != null) {
+                known.put(record, damage);
+            }
+            if (damage != null || NONE.equals(text)) {
                 doubtful.add(file.ino());
             }
         }
-        return check(doubtful);
+        return check(doubtful, known);
     }
 
     /**
@@ -146,12 +154,18 @@ public final class RecordCheck {
      * of a missing copy, now or in an earlier, interrupted check.
      */
     public Set<Long> check(List<Long> inos) throws FsException, IOException {
+        return check(inos, Map.of());
+    }
+
+    /** @param known the damage that was just found, for which the store is not asked again */
+    private Set<Long> check(List<Long> inos, Map<ArchiveRecord, DamagedObjectException> known)
+            throws FsException, IOException {
         Set<Long> dropped = new TreeSet<>();
         for (long ino : inos) {
             try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
                 String text = file.record(store.recordName());
                 ArchiveRecord record = ArchiveRecord.parseIfOwn(text, ino, store);
-                if (record == null ? NONE.equals(text) : dropIfMissing(file, text, record)) {
+                if (record == null ? NONE.equals(text) : dropIfMissing(file, text, record, known.get(record))) {
                     dropped.add(ino);
                 }
             } catch (FsException e) {
@@ -165,9 +179,10 @@ public final class RecordCheck {
         return dropped;
     }
 
-    private boolean dropIfMissing(VolumeFile file, @Nullable String text, ArchiveRecord record)
+    private boolean dropIfMissing(
+            VolumeFile file, @Nullable String text, ArchiveRecord record, @Nullable DamagedObjectException known)
             throws FsException, IOException {
-        DamagedObjectException damage = damageOf(record);
+        DamagedObjectException damage = known == null ? damageOf(record) : known;
         if (damage != null && file.state().offline() == 0) {
             return file.replaceRecord(new RecordChange(record.object().ino(), store.recordName(), text, NONE));
         }

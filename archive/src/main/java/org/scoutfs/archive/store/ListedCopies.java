@@ -28,6 +28,7 @@ public final class ListedCopies {
 
     private int entries;
     private int questions;
+    private boolean knowsTable;
 
     public ListedCopies(ArchiveStore store) {
         this.store = store;
@@ -38,7 +39,15 @@ public final class ListedCopies {
         if (questions < FEW && ++questions < FEW) {
             return false;
         }
-        return isListed(location) || isListed(store.table().lookUp(location.name()));
+        if (isListed(location)) {
+            return true;
+        }
+        // Only prune moves many copies, and it moves those in packs.
+        if (!knowsTable && location.isInPack()) {
+            boolean _ = store.table().refresh();
+            knowsTable = true;
+        }
+        return isListed(store.table().lookUp(location.name()));
     }
 
     private boolean isListed(@Nullable CopyLocation location) throws IOException {

@@ -20,6 +20,9 @@ import org.scoutfs.error.FsException;
 final class LostFiles {
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A copy that was moved seems to be missing while the table of its store is lost. */
+    private static final String ADVICE = "; 'scoutfs archive verify --all --repair' searches the stores for it";
+
     private final Staging staging;
     private final AgentTroubles troubles;
 
@@ -35,7 +38,7 @@ final class LostFiles {
     }
 
     void report(long ino, String why) throws FsException {
-        troubles.report(ArchiveTrouble.LOST, ino, staging.volume.name(ino) + ": " + why);
+        troubles.report(ArchiveTrouble.LOST, ino, staging.volume.name(ino) + ": " + why + ADVICE);
         staging.files().facts(List.of(ino), (_, _) -> {}).forEach(file -> unmarked.put(ino, unmarkedCopies(file)));
     }
 

@@ -81,7 +81,7 @@ public final class Sources {
      */
     CopyReader open(long ino, VolumeFile file, OfflineContents contents, CopyAccess access)
             throws IOException, FsException {
-        return open(ino, file, contents, access, stores.all(), stores.all());
+        return open(ino, file, contents, access, stores.all());
     }
 
     /**
@@ -94,7 +94,7 @@ public final class Sources {
             throws IOException, FsException {
         List<ArchiveStore> others =
                 stores.all().stream().filter(store -> store.id() != not.id()).toList();
-        CopyReader reader = open(ino, file, contents, CopyAccess.BACKGROUND, others, List.of(not));
+        CopyReader reader = open(ino, file, contents, CopyAccess.BACKGROUND, others);
         try {
             reader.requireLoaded();
             return reader;
@@ -105,12 +105,7 @@ public final class Sources {
     }
 
     private CopyReader open(
-            long ino,
-            VolumeFile file,
-            OfflineContents contents,
-            CopyAccess access,
-            List<ArchiveStore> from,
-            List<ArchiveStore> heirs)
+            long ino, VolumeFile file, OfflineContents contents, CopyAccess access, List<ArchiveStore> from)
             throws IOException, FsException {
         List<Copy> copies = new ArrayList<>();
         Map<Copy, ArchiveRecord> records = new HashMap<>();
@@ -118,7 +113,7 @@ public final class Sources {
         for (ArchiveStore store : from) {
             ArchiveRecord record = ArchiveRecord.of(ino, file, store);
             try {
-                copies.add(new Copy(store, find(ino, file, contents, store, record)));
+                copies.add(new Copy(store, find(ino, contents, store, record)));
             } catch (DamagedObjectException e) {
                 reasons.add(Reason.of(e));
                 continue;
@@ -128,7 +123,7 @@ public final class Sources {
             }
         }
         if (copies.isEmpty()) {
-            copies.addAll(inherited(ino, file, contents, heirs));
+            copies.addAll(inherited(ino, file, contents));
         }
         IOException absent = whyStoreAbsent(ino, file);
         if (copies.isEmpty()) {
@@ -161,8 +156,7 @@ public final class Sources {
     }
 
     /** Asks the stores themselves, because the settings may have gone back too, and then name no heir. */
-    private List<Copy> inherited(long ino, VolumeFile file, OfflineContents contents, List<ArchiveStore> heirs)
-            throws FsException, IOException {
+    private List<Copy> inherited(long ino, VolumeFile file, OfflineContents contents) throws FsException, IOException {
         List<Copy> copies = new ArrayList<>();
         for (KnownStore former : stores.settings().stores()) {
             ArchiveRecord record = stores.store(former.id()) == null ? record(ino, file, former.id()) : null;
@@ -212,13 +206,7 @@ public final class Sources {
      *
      * @throws DamagedObjectException if no record leads to them
      */
-    public CopyLocation find(long ino, VolumeFile file, OfflineContents contents, ArchiveStore store)
-            throws IOException, FsException {
-        return find(ino, file, contents, store, ArchiveRecord.of(ino, file, store));
-    }
-
-    private CopyLocation find(
-            long ino, VolumeFile file, OfflineContents contents, ArchiveStore store, @Nullable ArchiveRecord record)
+    private CopyLocation find(long ino, OfflineContents contents, ArchiveStore store, @Nullable ArchiveRecord record)
             throws IOException, FsException {
         if (record != null && record.version() == contents.version()) {
             return record.location();

@@ -13,14 +13,12 @@ import org.scoutfs.archive.pool.Copy;
 import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.CopyReader;
 import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
@@ -160,11 +158,6 @@ public final class Staging {
 
     public Sources sources() {
         return sources;
-    }
-
-    /** Opens a reader for the given contents of a file, from all stores that are not down. */
-    public CopyReader openAll(long ino, VolumeFile file, OfflineContents contents) throws IOException, FsException {
-        return sources.open(ino, file, contents, CopyAccess.BACKGROUND);
     }
 
     /**

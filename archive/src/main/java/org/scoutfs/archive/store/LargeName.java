@@ -46,7 +46,7 @@ public record LargeName(long ino, long version, String tag) {
     }
 
     /** Returns the folder for the objects of an inode. Each group of 1024 inode numbers shares one folder. */
-    static String folder(long ino) {
+    public static String folder(long ino) {
         return PREFIX + ObjectName.folder(ino) + "/";
     }
 

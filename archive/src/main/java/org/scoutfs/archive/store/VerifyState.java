@@ -1,7 +1,6 @@
 package org.scoutfs.archive.store;
 
 import java.io.IOException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -58,6 +57,11 @@ public record VerifyState(
                     beganSeconds, copies + more.copies, bytes + more.bytes, cold + more.cold, damaged + more.damaged);
         }
 
+        /** Returns this round after a further run. Each run finds all known damage again, so that does not add up. */
+        public Round after(Round run) {
+            return new Round(beganSeconds, copies + run.copies, bytes + run.bytes, cold + run.cold, run.damaged);
+        }
+
         @Override
         public String toString() {
             return beganSeconds + " " + copies + " " + bytes + " " + cold + " " + damaged;
@@ -89,9 +93,7 @@ public record VerifyState(
         if (idle > MAX_IDLE_SECONDS) {
             return "verification has not run for " + Amounts.longDuration(idle);
         }
-        // The next copy was last read about as long ago as this round has taken.
-        long age = nowSeconds
-                - (complete == null ? firstSeconds : Objects.requireNonNullElse(reading, complete).beganSeconds);
+        long age = nowSeconds - oldestReadSeconds();
         String limit = ", and the limit is " + Amounts.longDuration(pace.maxAgeSeconds);
         long days = Math.max(1, TimeUnit.SECONDS.toDays(pace.maxAgeSeconds));
         if (pace.maxAgeSeconds > 0 && age > pace.maxAgeSeconds) {
@@ -103,6 +105,15 @@ public record VerifyState(
                         + Amounts.bytes(pace.allBytes)
                         + " takes " + Math.ceilDiv(pace.allBytes, pace.budgetBytes) + " days" + limit
                         + ": raise the budget to at least " + Amounts.bytes(Math.ceilDiv(pace.allBytes, days));
+    }
+
+    /** Estimates when the copy that is read next was read last, as if the last round had read at an even pace. */
+    private long oldestReadSeconds() {
+        if (complete == null || reading == null) {
+            return complete == null ? firstSeconds : complete.beganSeconds;
+        }
+        double done = Math.min(1, (reading.bytes + reading.cold) / Math.max(1.0, complete.bytes + complete.cold));
+        return complete.beganSeconds + Math.round(done * (double) (reading.beganSeconds - complete.beganSeconds));
     }
 
     /** Returns null if the store was never verified. */

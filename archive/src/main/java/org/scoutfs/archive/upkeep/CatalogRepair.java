@@ -4,22 +4,34 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 
 /** Verifies one store's copy of the catalog, and repairs it from the others. */
 record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long cutOff) {
+    /** How long an agent may take to copy a state. A merged one can be as large as the whole catalog. */
+    private static final long COPYING_SECONDS = TimeUnit.HOURS.toSeconds(1);
+
+    /** For how long the same excuses a store whose agent was stopped in between. */
+    private static final long STOPPED_SECONDS = 60;
+
     /** How much of the catalog is read. The other states only have to be there. */
     enum Depth {
         NOTHING,
@@ -27,57 +39,132 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         ALL
     }
 
-    /** Returns the number of states that stay missing or damaged. */
-    long run(Depth depth, boolean repair) throws FsException, IOException {
+    /** Returns the number of states that stay missing or damaged. The store may lack those that an agent is to copy. */
+    long verify(Depth depth, boolean repair) throws FsException, IOException {
+        return run(depth, repair, true);
+    }
+
+    /** Gives the store all states of the others, and returns the number of those that stay missing or damaged. */
+    long complete() throws FsException, IOException {
+        return run(Depth.ALL, true, false);
+    }
+
+    private long run(Depth depth, boolean repair, boolean mayLag) throws FsException, IOException {
         context.log().progress("verifying the catalog");
         Catalog own = Catalog.of(store, context.stores().host());
-        List<String> problems = new ArrayList<>();
+        CatalogCopier copier = new CatalogCopier(own);
+        Set<CatalogState> kept = keptStates();
+        List<CatalogState> all = own.allStates();
+        int lacked = lacking(kept, all).size();
+        if (repair && (lacked > 0 || depth == Depth.ALL)) {
+            copier.catchUp(following(), _ -> {});
+            all = own.allStates();
+        }
+        Set<CatalogState> lacking = lacking(kept, all);
+        CatalogState latest =
+                Catalog.latest(all.stream().filter(state -> !state.thinned()).toList());
+        List<CatalogState> read = all.stream()
+                .filter(state -> depth == Depth.ALL || (depth == Depth.LATEST && state.equals(latest)))
+                .filter(this::isKept)
+                .toList();
         List<Catalog> others = past.catalogs().stream()
                 .filter(other -> !other.location().equals(own.location()))
                 .toList();
-        CatalogCopier copier = new CatalogCopier(own);
-        if (repair) {
-            List<Catalog> following = new ArrayList<>();
-            for (ArchiveStore other : past.stores()) {
-                // A store that has seen more than the volume has may hold states of a future that was undone.
-                if (other.id() != store.id() && History.whyBroken(context.volume(), other) == null) {
-                    following.add(Catalog.of(other, context.stores().host()));
-                }
-            }
-            copier.catchUp(following, _ -> {});
-        }
-        List<CatalogState> all = own.allStates().stream()
-                .filter(state -> past.endOf(state) > cutOff && !past.isDropped(state))
-                .toList();
-        CatalogState latest = all.isEmpty() ? null : own.latest();
-        List<CatalogState> read =
-                depth == Depth.ALL ? all : depth == Depth.LATEST && latest != null ? List.of(latest) : List.of();
+        List<String> problems = new ArrayList<>();
         List<CatalogState> damaged = own.verify(repair ? copier.repair(read, others) : read, problems::add);
-        if (repair && copier.replaced() > 0) {
-            context.log()
-                    .plain("repaired " + Counted.of(copier.replaced(), "state") + " of the catalog in "
-                            + store.location());
+        long repaired = lacked - lacking.size() + copier.replaced();
+        if (repaired > 0) {
+            context.log().plain("copied " + Counted.of(repaired, "state") + " of the catalog to " + store.location());
         }
-        SortedMap<HistoryId, BitSet> missing = past.missing(own.missing(), cutOff);
-        missing.forEach((history, numbers) -> numbers.andNot(past.dropped(history)));
-        missing.values().removeIf(BitSet::isEmpty);
+
+        boolean lags = mayLag && !lacking.isEmpty() && removeAwaited(lacking, all);
+        SortedMap<HistoryId, BitSet> missing = missing(own, lacking);
         if (!missing.isEmpty()) {
             store.checkPresent();
             problems.add(ExpectedStates.describe(missing, own.location()));
         }
         // The notes may be lost together with the states. The volume and the other stores know of those.
-        String lost = past.lost(cutOff);
-        if (problems.isEmpty() && !lost.isEmpty()) {
-            problems.add(lost);
+        if (problems.isEmpty() && !lags && !past.lost(cutOff).isEmpty()) {
+            problems.add(past.lost(cutOff));
         }
         problems.forEach(problem -> context.log().problem("the catalog is damaged: " + problem));
-        boolean lacksLatest = past.lacksLatest() || latest != null && damaged.contains(latest);
+        boolean lacksLatest = (past.lacksLatest() && !lags)
+                || (latest != null && damaged.contains(latest))
+                || lacking.stream().anyMatch(state -> latest == null || state.follows(latest));
         if (Ownership.isOwner(context.volume(), store)) {
             note(own, problems, lacksLatest, depth, repair);
         }
         long count = damaged.size()
                 + missing.values().stream().mapToLong(BitSet::cardinality).sum();
         return problems.isEmpty() ? 0 : Math.max(1, count);
+    }
+
+    private boolean isKept(CatalogState state) {
+        return past.endOf(state) > cutOff && !past.isDropped(state);
+    }
+
+    /** Returns the kept states of all stores, and the one that the volume names. Its store may be away. */
+    private Set<CatalogState> keptStates() throws FsException {
+        Set<CatalogState> kept = past.after(cutOff);
+        CatalogMark mark = Ownership.isOwner(context.volume(), store) ? CatalogMark.read(context.volume()) : null;
+        if (mark != null && mark.state() != null) {
+            kept.add(mark.state());
+        }
+        kept.removeIf(state -> !isKept(state));
+        return kept;
+    }
+
+    private Set<CatalogState> lacking(Set<CatalogState> kept, List<CatalogState> own) throws IOException {
+        Set<CatalogState> lacking = new TreeSet<>(kept);
+        own.forEach(lacking::remove);
+        // A prune may have dropped states since the other stores were listed.
+        ExpectedStates notes = new ExpectedStates();
+        if (!lacking.isEmpty()) {
+            notes.add(store.catalogStorage());
+        }
+        lacking.removeIf(notes::isDropped);
+        return lacking;
+    }
+
+    /**
+     * A store that has seen more than the volume has may hold states of a future that was undone, so it is left out.
+     */
+    private List<Catalog> following() throws FsException, IOException {
+        List<Catalog> following = new ArrayList<>();
+        for (ArchiveStore other : past.stores()) {
+            if (other.id() != store.id() && History.whyBroken(context.volume(), other) == null) {
+                following.add(Catalog.of(other, context.stores().host()));
+            }
+        }
+        return following;
+    }
+
+    /**
+     * Removes the states that an agent has yet to copy: all of them if the store is new, those of the former catalogs
+     * of other stores, and recent ones unless the store has lost the earlier ones too. Returns whether there are any.
+     */
+    private boolean removeAwaited(Set<CatalogState> lacking, List<CatalogState> own) throws FsException, IOException {
+        boolean hasAgent = store.isLocked();
+        boolean isNew = hasAgent
+                ? store.statuses().list().stream()
+                        .noneMatch(status -> status.values().containsKey(AgentStatuses.CATALOG_TIME))
+                : StoreHistory.read(store.storage()) == null && History.whyBroken(context.volume(), store) == null;
+        long seconds = hasAgent ? COPYING_SECONDS : STOPPED_SECONDS;
+        return lacking.removeIf(state -> isNew
+                || (state.history().store() != 0 && state.history().store() != store.id())
+                || (Math.abs(context.nowSeconds() - state.unixSeconds()) < seconds
+                        && !own.isEmpty()
+                        && state.compareTo(own.getFirst()) > 0));
+    }
+
+    /** Returns the numbers of some states, and of those that the store's own notes miss. */
+    private SortedMap<HistoryId, BitSet> missing(Catalog own, Set<CatalogState> lacking) throws IOException {
+        SortedMap<HistoryId, BitSet> missing = past.missing(own.missing(), cutOff);
+        missing.forEach((history, numbers) -> numbers.andNot(past.dropped(history)));
+        lacking.forEach(state ->
+                missing.computeIfAbsent(state.history(), _ -> new BitSet()).set(state.number()));
+        missing.values().removeIf(BitSet::isEmpty);
+        return missing;
     }
 
     private void note(Catalog own, List<String> problems, boolean lacksLatest, Depth depth, boolean repair)

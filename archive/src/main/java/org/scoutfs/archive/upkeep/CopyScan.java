@@ -88,7 +88,7 @@ public final class CopyScan implements AutoCloseable {
                 return row.bytes();
             }
 
-            /** A mover knows only the file's record, and says only that its copy is sound. */
+            // A mover knows only the file's record, and says only that its copy is sound.
             @Override
             public boolean isMovable(Row row) {
                 return isShared(context.stores(), store)
@@ -149,8 +149,8 @@ public final class CopyScan implements AutoCloseable {
             queue.runAll(
                     warm,
                     own -> unsound.addAll(readHere(own, compared)),
-                    moved -> moved.forEach(row ->
-                            findings.sound(row.record().size(), row.record().size())));
+                    moved -> moved.forEach(
+                            row -> findings.sound(row, row.record().size())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while other hosts verified copies");
@@ -185,7 +185,7 @@ public final class CopyScan implements AutoCloseable {
                                 + copy.sha256() + ", but the file's record says " + record.sha256());
             }
             if (failure == null) {
-                findings.sound(copy.size(), copy.dataBytes());
+                findings.sound(row, copy.dataBytes());
                 if (row.want().isPresent()
                         && record.store() == store.id()
                         && record.sha256().isEmpty()
@@ -264,7 +264,7 @@ public final class CopyScan implements AutoCloseable {
     /** Returns the objects that need a new copy of their table once they have been read. */
     private Map<CopyLocation, ObjectStorage.Info> findStaleTables(List<Row> rows) throws IOException {
         Set<String> objects = new HashSet<>();
-        boolean remote = store.storage().isRemote();
+        boolean remote = store.hasRemoteContents();
         List<CopyLocation> first = rows.stream()
                 .filter(row -> writes
                         && (remote
@@ -328,10 +328,7 @@ public final class CopyScan implements AutoCloseable {
             examined = Set.of();
             try (Rows again = cold) {
                 cold = new Rows(join.wants);
-                again.forEach("", _ -> true, rows -> {
-                    read(rows);
-                    return true;
-                });
+                again.forEach(this::read);
             }
         }
     }

@@ -4,16 +4,19 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.copy.Copier;
@@ -31,6 +34,7 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.Table;
@@ -75,7 +79,10 @@ final class Fill implements AutoCloseable {
     /** The other stores that may have copies without a record of their own. */
     private final List<ArchiveStore> withTables = new ArrayList<>();
 
+    /** The copies for the next pass. */
     private Rows waiting;
+
+    private boolean hasSearchedPacks;
     private long orderedBytes;
 
     /** Receives the result for each copy. */
@@ -121,30 +128,51 @@ final class Fill implements AutoCloseable {
                 withTables.add(other);
             }
         }
-        findStrays(lacking);
+        findStrays(lacking, LargeName.PREFIX);
+        // A search opens each pack that the rows do not fill, so a few copies are first sought in cheaper places.
+        if (join.isListed() && !lacking.forEach("", this::isPacked, this::areLocated)) {
+            findStrays(lacking, PackWriter.PREFIX);
+        }
         pass(lacking);
+        if (waiting.count() > 0 && !hasSearchedPacks) {
+            findStrays(waiting, PackWriter.PREFIX);
+            passAgain();
+        }
         for (long pause = FIRST_PAUSE_NANOS; waiting.count() > 0; ) {
             long before = waiting.count();
             context.log()
                     .progress("waiting for " + Counted.of(before, "copy", "copies") + " from cold storage or tape");
             Verification.pause(context, pause);
-            try (Rows again = waiting) {
-                waiting = new Rows(join.wants);
-                pass(again);
-            }
+            passAgain();
             pause = waiting.count() < before ? FIRST_PAUSE_NANOS : Math.min(MAX_PAUSE_NANOS, pause + pause / 2);
         }
     }
 
-    /** This is how a lost table is rebuilt: a copy that is not where it was sought can only be among the others. */
-    private void findStrays(Rows lacking) throws FsException, IOException {
+    private boolean areLocated(List<Row> rows) throws IOException {
+        for (Row row : rows) {
+            if (join.locate(row.want()) == null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * This is how a lost table is rebuilt: a copy that is not where it was sought can only be among the others.
+     *
+     * @param prefix selects the packs, or the other objects
+     */
+    private void findStrays(Rows lacking, String prefix) throws FsException, IOException {
         InodeSet inos = new InodeSet();
-        lacking.forEach("", _ -> true, rows -> {
-            rows.forEach(row -> inos.add(row.want().ino()));
-            return true;
-        });
-        join.list();
-        join.forEachObject((object, _, others) -> {
+        Set<String> folders = new TreeSet<>();
+        boolean inPacks = prefix.equals(PackWriter.PREFIX);
+        lacking.forEach(rows -> rows.forEach(row -> {
+            inos.add(row.want().ino());
+            folders.add(inPacks ? prefix : LargeName.folder(row.want().ino()));
+        }));
+        hasSearchedPacks |= inPacks;
+        join.list(folders);
+        join.forEachObject(prefix, (object, _, others) -> {
             for (CopyLocation copy : Objects.requireNonNullElse(others, List.<CopyLocation>of())) {
                 CopyLocation named = inos.contains(copy.name().ino()) ? store.identify(object, copy) : null;
                 if (named != null && !named.name().digest().isEmpty()) {
@@ -154,9 +182,24 @@ final class Fill implements AutoCloseable {
         });
     }
 
+    private void passAgain() throws FsException, IOException {
+        try (Rows again = waiting) {
+            waiting = new Rows(join.wants);
+            pass(again);
+        }
+    }
+
+    private void fail(Row row, IOException why) throws FsException, IOException {
+        if (isPacked(row) && !hasSearchedPacks) {
+            waiting.add(row);
+        } else {
+            outcomes.failed(row, why);
+        }
+    }
+
     private void pass(Rows rows) throws FsException, IOException {
         orderedBytes = 0;
-        rows.forEach("", _ -> true, batch -> {
+        rows.forEach(batch -> {
             Verification.requireRunning(context);
             Map<Row, CopyLocation> found = findInStore(batch);
             save(found, false);
@@ -172,34 +215,21 @@ final class Fill implements AutoCloseable {
             }
             fromStores(left, written);
             save(written, true);
-            return true;
         });
         save(pack.finish(), true);
     }
 
     /** Returns the copies that the store has in another object, or by a record of its own. */
-    private Map<Row, CopyLocation> findInStore(List<Row> batch) throws IOException {
+    private Map<Row, CopyLocation> findInStore(List<Row> batch) throws FsException, IOException {
+        Map<Long, FileFacts> files = files(batch);
         Map<Row, Map<CopyLocation, Boolean>> candidates = new LinkedHashMap<>();
+        Map<CopyLocation, Boolean> all = new LinkedHashMap<>();
         for (Row row : batch) {
-            Map<CopyLocation, Boolean> twins = new LinkedHashMap<>();
-            for (Want other : join.wants.of(row.want().ino(), row.record().version())) {
-                CopyLocation at = other.isTwin(row.want()) ? join.locate(other) : null;
-                if (at != null) {
-                    twins.put(at, true);
-                }
-            }
-            // A killed prune leaves the same contents in several packs. The latest pack is used.
-            for (String line : strays.startingWith(
-                            Wants.key(row.want().ino(), row.record().version()))
-                    .reversed()) {
-                CopyLocation at = CopyLocation.parse(line.substring(32));
-                twins.putIfAbsent(at, at.name().equals(row.record().object()));
-            }
-            twins.remove(row.at());
+            Map<CopyLocation, Boolean> twins =
+                    twinsInStore(row, files.get(row.want().ino()));
+            twins.forEach((at, isTwin) -> all.merge(at, isTwin, Boolean::logicalAnd));
             candidates.put(row, twins);
         }
-        Map<CopyLocation, Boolean> all = new LinkedHashMap<>();
-        candidates.values().forEach(twins -> twins.forEach((at, isTwin) -> all.merge(at, isTwin, Boolean::logicalAnd)));
         Map<CopyLocation, Checked> read =
                 Checked.read(stores, store, all.keySet(), CopyAccess.EXACT, at -> !all.getOrDefault(at, false));
         Map<Row, CopyLocation> found = new LinkedHashMap<>();
@@ -208,14 +238,63 @@ final class Fill implements AutoCloseable {
             for (Map.Entry<CopyLocation, Boolean> twin : row.getValue().entrySet()) {
                 Checked copy = Objects.requireNonNull(read.get(twin.getKey()));
                 boolean sound = copy.failure() == null
-                        || copy.failure() instanceof ColdObjectException
-                                && store.tables().isIntact(twin.getKey());
-                if (sound && (twin.getValue() || !sum.isEmpty() && sum.equals(copy.sha256()))) {
+                        || (copy.failure() instanceof ColdObjectException
+                                && store.tables().isIntact(twin.getKey()));
+                if (sound && (twin.getValue() || (!sum.isEmpty() && sum.equals(copy.sha256())))) {
                     found.putIfAbsent(row.getKey(), twin.getKey());
                 }
             }
         }
         return found;
+    }
+
+    /** Returns the files whose present contents are wanted, by their inode numbers. */
+    private Map<Long, FileFacts> files(Collection<Row> rows) throws FsException {
+        List<Long> inos = rows.stream()
+                .filter(row -> row.want().isPresent())
+                .map(row -> row.want().ino())
+                .distinct()
+                .toList();
+        return volume.indexes().facts(inos, false, (_, _) -> {}).stream()
+                .collect(Collectors.toMap(FileFacts::ino, file -> file));
+    }
+
+    /** Returns the copies in this store that may have the wanted contents, each with whether that is known. */
+    private Map<CopyLocation, Boolean> twinsInStore(Row row, @Nullable FileFacts file) throws IOException {
+        Map<CopyLocation, Boolean> twins = new LinkedHashMap<>();
+        for (Want other : join.wants.of(row.want().ino(), row.record().version())) {
+            CopyLocation at = other.isTwin(row.want()) ? join.locate(other) : null;
+            if (at != null) {
+                twins.put(at, true);
+            }
+        }
+        // An agent may have copied the file since the job began.
+        ArchiveRecord own = file == null ? null : ArchiveRecord.of(file, store);
+        if (own != null && own.version() == row.record().version() && !own.equals(row.record())) {
+            twins.putIfAbsent(own.location(), own.object().equals(row.record().object()));
+        }
+        // A killed prune leaves the same contents in several packs. The latest pack is used.
+        String key = Wants.key(row.want().ino(), row.record().version());
+        for (String line : strays.startingWith(key).reversed()) {
+            CopyLocation at = CopyLocation.parse(line.substring(key.length()));
+            twins.putIfAbsent(at, at.name().equals(row.record().object()));
+        }
+        if (isDamagedHere(row)) {
+            twins.remove(row.at());
+        }
+        return twins;
+    }
+
+    /** Objects in two stores may have the same name, so the address alone does not show that. */
+    private boolean isDamagedHere(Row row) throws IOException {
+        return !row.failure().isEmpty() && row.at().equals(join.locate(row.want()));
+    }
+
+    /** A copy with another sum is of bytes that have decayed on disk, or the record is wrong. */
+    private static boolean hasSum(Row row, String sha256) {
+        return row.record().sha256().isEmpty()
+                || sha256.isEmpty()
+                || sha256.equals(row.record().sha256());
     }
 
     /** Copies a file that is online and unchanged. Returns null if it is not, or if its bytes have decayed on disk. */
@@ -231,14 +310,12 @@ final class Fill implements AutoCloseable {
             }
             if (isPacked(row)) {
                 PackWriter.Encoded small = copier.encode(row.want().ino(), file, state, true);
-                return small != null && small.name().equals(record.object()) ? new Step(small, null, null) : null;
+                return small != null && small.name().equals(record.object()) && hasSum(row, small.sha256())
+                        ? new Step(small, null, null)
+                        : null;
             }
             Copier.Copied copy = copier.copy(Copier.version(row.want().ino(), state), file, true, false);
-            boolean same = copy != null
-                    && (record.sha256().isEmpty()
-                            || copy.sha256().isEmpty()
-                            || copy.sha256().equals(record.sha256()));
-            return same ? readBack(Objects.requireNonNull(copy).location()) : null;
+            return copy != null && hasSum(row, copy.sha256()) ? readBack(copy.location()) : null;
         } catch (FsException e) {
             if (!volume.isAlive()) {
                 throw e;
@@ -261,7 +338,7 @@ final class Fill implements AutoCloseable {
         for (Row row : rows) {
             List<Copy> sources = sources(row);
             if (sources.isEmpty()) {
-                outcomes.failed(row, new DamagedObjectException("no other store has a copy"));
+                fail(row, new DamagedObjectException("no other store has a copy"));
             } else if (orderedBytes >= MAX_ORDERED_BYTES) {
                 waiting.add(row);
             } else {
@@ -292,9 +369,7 @@ final class Fill implements AutoCloseable {
             }
         }
         // The damaged copy may have the parts that are damaged in the others.
-        if (!sources.isEmpty()
-                && row.record().size() > ArchiveStore.PART_BYTES
-                && row.at().equals(join.locate(row.want()))) {
+        if (!sources.isEmpty() && row.record().size() > ArchiveStore.PART_BYTES && isDamagedHere(row)) {
             sources.add(new Copy(store, row.at()));
         }
         return List.copyOf(sources);
@@ -309,7 +384,8 @@ final class Fill implements AutoCloseable {
                 source.requireLoaded();
                 if (isPacked(row)) {
                     MemorySegment contents = source.readPart(0, MemorySegment.ofArray(new byte[(int) source.size()]));
-                    return new Step(PackWriter.encode(row.record().object(), contents), null, null);
+                    PackWriter.Encoded small = PackWriter.encode(row.record().object(), contents);
+                    return hasSum(row, small.sha256()) ? new Step(small, null, null) : otherSum();
                 }
             } catch (IOException e) {
                 throw new Copier.SourceException(e);
@@ -319,10 +395,15 @@ final class Fill implements AutoCloseable {
             if (copy == null) {
                 throw new InterruptedIOException("the process is ending");
             }
-            return readBack(copy.location());
+            return hasSum(row, copy.sha256()) ? readBack(copy.location()) : otherSum();
         } catch (IOException e) {
             return new Step(null, null, e);
         }
+    }
+
+    private static Step otherSum() {
+        IOException why = new DamagedObjectException("the other copy does not have the SHA-256 of the record");
+        return new Step(null, null, new Copier.SourceException(why));
     }
 
     private void take(Row row, Step step, Map<Row, CopyLocation> written) throws FsException, IOException {
@@ -334,7 +415,7 @@ final class Fill implements AutoCloseable {
         } else if (!(step.failure instanceof Copier.SourceException source)) {
             throw Objects.requireNonNull(step.failure);
         } else if (!(source.why() instanceof ColdObjectException cold)) {
-            outcomes.failed(row, source.why());
+            fail(row, source.why());
         } else {
             String why = cold instanceof UnloadedException unloaded ? outcomes.whyNotWait(unloaded) : "";
             if (why.isEmpty()) {
@@ -374,42 +455,55 @@ final class Fill implements AutoCloseable {
 
     /** Gives each file that still has the wanted record one of this store, unless it has a later one. */
     private void setRecords(Map<Row, CopyLocation> copies) throws FsException {
-        Map<Long, Row> present = new TreeMap<>();
-        copies.keySet().stream()
-                .filter(row -> row.want().isPresent())
-                .forEach(row -> present.put(row.want().ino(), row));
-        for (int attempt = 1; !present.isEmpty(); attempt++) {
-            List<RecordChange> changes = new ArrayList<>();
-            for (FileFacts file : volume.indexes().facts(List.copyOf(present.keySet()), false, (_, _) -> {})) {
-                Row row = Objects.requireNonNull(present.get(file.ino()));
-                CopyLocation at = Objects.requireNonNull(copies.get(row));
-                ArchiveRecord own = ArchiveRecord.of(file, store);
-                if (ArchiveRecord.all(file).stream()
-                                .anyMatch(record ->
-                                        record.object().equals(row.record().object()))
-                        && (own == null
-                                || Long.compareUnsigned(own.version(), at.name().version()) <= 0
-                                        && !own.location().equals(at))) {
-                    // A file whose online blocks are being changed still needs the record for its offline blocks.
-                    changes.add(row.record()
-                            .copiedTo(store, at, context.nowSeconds())
-                            .replacing(file.attribute(store.recordName()), store, RecordChange.ANY_VERSION));
+        Map<Long, FileFacts> files = files(copies.keySet());
+        Map<RecordChange, Row> changes = new LinkedHashMap<>();
+        copies.forEach((row, at) -> Optional.ofNullable(
+                        change(row, at, files.get(row.want().ino())))
+                .ifPresent(change -> changes.put(change, row)));
+        Set<Long> done = changes.isEmpty() ? Set.of() : volume.replaceRecords(List.copyOf(changes.keySet()));
+        for (Row row : changes.values()) {
+            if (!done.contains(row.want().ino())) {
+                setRecord(row, Objects.requireNonNull(copies.get(row)));
+            }
+        }
+    }
+
+    private void setRecord(Row row, CopyLocation at) throws FsException {
+        long ino = row.want().ino();
+        try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+            for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+                RecordChange change = change(row, at, files(List.of(row)).get(ino));
+                if (change == null || file.replaceRecord(change)) {
+                    return;
                 }
             }
-            Set<Long> done = changes.isEmpty() ? Set.of() : volume.replaceRecords(changes);
-            if (attempt == MAX_ATTEMPTS && done.size() < changes.size()) {
-                throw new FsException(
-                        Errno.EAGAIN,
-                        "cannot set the record of "
-                                + volume.name(changes.getFirst().ino()),
-                        new Advice("repeat this command"));
+            throw new FsException(
+                    Errno.EAGAIN, "cannot set the record of " + volume.name(ino), new Advice("repeat this command"));
+        } catch (FsException e) {
+            if (!Volume.isGone(e)) {
+                throw e;
             }
-            present.keySet()
-                    .retainAll(changes.stream()
-                            .map(RecordChange::ino)
-                            .filter(ino -> !done.contains(ino))
-                            .toList());
         }
+    }
+
+    /** Returns null if the file needs no record of this copy. */
+    private @Nullable RecordChange change(Row row, CopyLocation at, @Nullable FileFacts file) {
+        if (file == null
+                || !row.want().isPresent()
+                || ArchiveRecord.all(file).stream()
+                        .noneMatch(record -> record.object().equals(row.record().object()))) {
+            return null;
+        }
+        ArchiveRecord own = ArchiveRecord.of(file, store);
+        if (own != null
+                && (own.location().equals(at)
+                        || Long.compareUnsigned(own.version(), at.name().version()) > 0)) {
+            return null;
+        }
+        // A file whose online blocks are being changed still needs the record for its offline blocks.
+        return row.record()
+                .copiedTo(store, at, context.nowSeconds())
+                .replacing(file.attribute(store.recordName()), store, RecordChange.ANY_VERSION);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.InodeSet;
@@ -45,6 +46,8 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     /** How long a repair waits while nothing arrives from tape. A cartridge is then probably on a shelf. */
     private static final long TAPE_HOURS = 2;
 
+    private static final VerifyState.Round ONE_DAMAGED = new VerifyState.Round(0, 0, 0, 0, 1);
+
     private final ArchiveContext context;
     private final Volume volume;
     private final ArchiveStore store;
@@ -65,8 +68,18 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     /** The copies to repair. */
     final Rows damaged;
 
+    private final List<Row> unrepaired = new ArrayList<>();
+
+    private Excuse excuse = _ -> false;
+
+    /** The counts of all copies, and of those that no file has as its present contents. */
     private VerifyState.Round counts;
+
+    private VerifyState.Round earlier = new VerifyState.Round(0);
+
+    /** The size of the present copies that were read. */
     private long sizeBytes;
+
     private long repaired;
     private long unarchived;
     private long excluded;
@@ -76,6 +89,12 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     private long suspectMedia;
     private long damagedStates;
     private long arrivedNanos;
+
+    /** Says whether a store no longer has to have a copy. */
+    @FunctionalInterface
+    interface Excuse {
+        boolean covers(Want want) throws FsException, IOException;
+    }
 
     Findings(ArchiveContext context, ArchiveStore store, Wants wants, boolean repair) throws IOException {
         this.context = context;
@@ -99,6 +118,21 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
         return suspects.contains(ino);
     }
 
+    /** Returns the inodes that have had damage so far. */
+    InodeSet suspects() {
+        InodeSet copy = new InodeSet();
+        suspectInos().forEach(copy::add);
+        return copy;
+    }
+
+    private LongStream suspectInos() {
+        return LongStream.iterate(suspects.next(0), ino -> ino != 0, ino -> ino == -1 ? 0 : suspects.next(ino + 1));
+    }
+
+    void excuse(Excuse other) {
+        excuse = other;
+    }
+
     /** Examines what the records of files show without any copy being read. */
     void examine(List<FileFacts> files, FileStatuses statuses) throws FsException {
         List<Long> lacking = new ArrayList<>();
@@ -116,14 +150,9 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
                 lacking.add(file.ino());
             }
         }
-        ArchiveSettings settings = context.stores().settings();
-        Set<Long> lost = settings.ids(KnownStore.State.LOST::equals);
         for (FileStatus file : statuses.read(lacking)) {
-            if (file.state().offline() > 0
-                    && file.offlineCopies().stream()
-                            .allMatch(record -> lost.contains(record.store())
-                                    && context.stores().store(record.store()) == null)) {
-                counts = counts.plus(new VerifyState.Round(0, 0, 0, 0, 1));
+            if (file.state().offline() > 0 && file.offlineCopies().stream().noneMatch(this::isInUse)) {
+                counts = counts.plus(ONE_DAMAGED);
                 log.problem(
                         volume.name(file.ino()) + ": it is released, and no store in use has a record of its contents");
             } else if (Exclusion.isMarked(file.facts(), store.id())
@@ -135,9 +164,23 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
         }
     }
 
+    /** Returns whether the store of a record is in use, or its heir is. */
+    private boolean isInUse(ArchiveRecord record) {
+        ArchiveSettings settings = context.stores().settings();
+        KnownStore known = settings.store(record.store());
+        KnownStore holder =
+                known != null && known.state() == KnownStore.State.RETIRED ? settings.store(known.heir()) : known;
+        return holder == null || holder.state().isUsable() || context.stores().store(record.store()) != null;
+    }
+
     /** Counts a file whose records cannot be read. */
     void unreadable() {
-        counts = counts.plus(new VerifyState.Round(0, 0, 0, 0, 1));
+        counts = counts.plus(ONE_DAMAGED);
+    }
+
+    private void count(Row row, VerifyState.Round more) {
+        counts = counts.plus(more);
+        earlier = row.want().isPresent() ? earlier : earlier.plus(more);
     }
 
     /** Compares the sum that a record has just got with the one that a user has given. */
@@ -179,16 +222,28 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     }
 
     /** @param dataBytes the size of the copy without holes */
-    void sound(long size, long dataBytes) {
-        counts = counts.plus(new VerifyState.Round(0, 1, dataBytes, 0, 0));
-        sizeBytes += size;
-        log.progress("verified " + Counted.of(counts.copies(), "object") + ", " + ByteSizes.humanSpaced(sizeBytes));
+    void sound(Row row, long dataBytes) {
+        count(row, new VerifyState.Round(0, 1, dataBytes, 0, 0));
+        sizeBytes += row.want().isPresent() ? row.record().size() : 0;
+        log.progress(
+                "verified " + Counted.of(counts.copies(), "object") + ", " + ByteSizes.humanSpaced(counts.bytes()));
+        if (writes
+                && row.want().isPresent()
+                && row.record().store() == store.id()
+                && hadDamage(row.want().ino())) {
+            try {
+                // The file may rely on this copy again, whatever its earlier ones turn out to be.
+                DamagedCopies.keepForStates(volume, store, row.want().ino());
+            } catch (IOException e) {
+                // The failure shows again when the notes are cleared.
+            }
+        }
     }
 
     /** @param changed null unless the server reports another checksum, as after a move to another bucket */
     void compared(Row row, @Nullable ObjectException changed) {
         if (changed == null) {
-            counts = counts.plus(new VerifyState.Round(0, 0, 0, 1, 0));
+            count(row, new VerifyState.Round(0, 0, 0, 1, 0));
         } else if (rewritten++ == 0) {
             log.plain(String.valueOf(changed.getMessage()));
         }
@@ -201,29 +256,30 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
         suspectMedia++;
     }
 
+    /** A repair has already replaced the segment. The copies whose rows it has lost are reported one by one. */
+    void damagedTable(String segment) {
+        if (repair) {
+            repaired++;
+            log.plain("the table is damaged in " + segment + "; made anew");
+        } else {
+            counts = counts.plus(ONE_DAMAGED);
+            log.problem("the table is damaged in " + segment);
+        }
+    }
+
     void damagedStates(long count) {
         damagedStates += count;
     }
 
     /** Notes a copy that is missing or damaged, unless nothing wants it any more. */
-    void damaged(Row row) throws IOException {
-        ArchiveRecord record = row.record();
-        boolean own = record.store() == store.id();
-        if (row.want().state() == null
-                && own
-                && row.want().isPresent()
-                && DamagedCopies.isReplaced(volume, store, record)) {
+    void damaged(Row row) throws FsException, IOException {
+        if (row.want().state() == null ? isReplaced(row.record()) : excuse.covers(row.want())) {
+            unsound.add(row.want().ino());
             return;
         }
+        count(row, ONE_DAMAGED);
         suspects.add(row.want().ino());
-        if (writes && own && row.want().isPresent()) {
-            DamagedCopies.note(volume, store, record, new DamagedObjectException(row.failure()));
-        } else if (writes) {
-            DamagedCopies.noteOther(
-                    volume,
-                    store,
-                    new DamageNotes.Note(row.want().ino(), record.location().toString(), describe(row)));
-        }
+        note(row);
         arrivedNanos = context.clock().nanoTime();
         if (store.layout().needsDrives()) {
             report(row, "; copies on tape are made anew by 'scoutfs tape repack'");
@@ -234,8 +290,31 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
         }
     }
 
+    /**
+     * Returns whether a file is gone or has lost a record since it was read, so that prune may have removed the copy.
+     */
+    private boolean isReplaced(ArchiveRecord record) throws FsException {
+        List<FsException> failures = new ArrayList<>();
+        return volume.indexes().facts(List.of(record.object().ino()), false, (_, why) -> failures.add(why)).stream()
+                        .flatMap(file -> ArchiveRecord.valid(file).keySet().stream())
+                        .noneMatch(now ->
+                                now.store() == record.store() && now.location().equals(record.location()))
+                && failures.isEmpty();
+    }
+
+    private void note(Row row) {
+        ArchiveRecord record = row.record();
+        if (writes && record.store() == store.id() && row.want().isPresent()) {
+            DamagedCopies.note(volume, store, record, new DamagedObjectException(row.failure()));
+        } else if (writes) {
+            DamagedCopies.noteOther(
+                    volume,
+                    store,
+                    new DamageNotes.Note(row.want().ino(), record.location().toString(), describe(row)));
+        }
+    }
+
     private void report(Row row, String end) {
-        counts = counts.plus(new VerifyState.Round(0, 0, 0, 0, 1));
         unsound.add(row.want().ino());
         log.problem(describe(row) + end);
     }
@@ -254,6 +333,7 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     @Override
     public void filled(Row row, boolean written) {
         repaired++;
+        count(row, new VerifyState.Round(0, 0, 0, 0, -1));
         arrivedNanos = context.clock().nanoTime();
         log.plain(describe(row) + (written ? "; made anew" : "; found in another object"));
     }
@@ -261,6 +341,9 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     @Override
     public void failed(Row row, IOException why) {
         report(row, "; not made anew: " + Reason.of(why));
+        if (unrepaired.size() < DamageNotes.MAX_NOTES) {
+            unrepaired.add(row);
+        }
     }
 
     @Override
@@ -282,16 +365,25 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
      * @param readPast whether those that the states need were among them
      */
     void clearNotes(LongPredicate verified, boolean readPast) throws IOException {
-        for (long ino = suspects.next(0); writes && ino != 0; ino = ino == -1 ? 0 : suspects.next(ino + 1)) {
+        for (long ino : writes ? suspectInos().toArray() : new long[0]) {
             if (verified.test(ino) && !unsound.contains(ino) && (readPast || !noted.contains(ino))) {
                 DamagedCopies.clear(volume, store, ino);
             }
+        }
+        // The number of notes is limited, so those of the repaired copies may have left no room for these.
+        if (repaired + unrepaired.size() > DamageNotes.MAX_NOTES) {
+            unrepaired.forEach(this::note);
         }
     }
 
     /** Returns what was found so far. The catalog is not included. */
     public VerifyState.Round counts() {
         return counts;
+    }
+
+    /** Returns whether a copy was missing or damaged, even if it was repaired since. */
+    boolean hasFoundDamage() {
+        return counts.damaged() + repaired > 0;
     }
 
     /** Returns the number of copies and states that are damaged or missing. */
@@ -315,7 +407,8 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     }
 
     public String summary() {
-        return "verified " + counts.copies() + " objects, " + sizeBytes + " bytes; damaged or missing "
+        return "verified " + (counts.copies() - earlier.copies()) + " objects, " + sizeBytes
+                + " bytes; damaged or missing "
                 + counts.damaged()
                 + "; not archived at their present version " + unarchived
                 + (repair ? "; made anew " + repaired : "")
@@ -324,12 +417,16 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
                         store.layout().needsDrives()
                                 ? "; on tape, compared with the indexes "
                                 : "; cold, compared by checksum ",
-                        counts.cold())
+                        counts.cold() - earlier.cold())
                 + some(", on suspect cartridges ", suspectMedia)
                 + some("; with a wrong given sum ", wrongSums)
                 + some("; different from their first copy ", contradictions)
                 + some("; damaged states of the catalog ", damagedStates)
-                + some("; rewritten, not verified ", rewritten);
+                + some("; rewritten, not verified ", rewritten)
+                + (earlier.equals(new VerifyState.Round(0))
+                        ? ""
+                        : "; copies that only earlier states need: sound " + earlier.copies() + ", damaged "
+                                + earlier.damaged() + some(", cold ", earlier.cold()));
     }
 
     private static String some(String words, long count) {

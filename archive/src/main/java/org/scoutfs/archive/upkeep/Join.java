@@ -2,6 +2,8 @@ package org.scoutfs.archive.upkeep;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -38,6 +40,9 @@ final class Join implements AutoCloseable {
 
     private static final int MAX_KNOWN_OBJECTS = 1024;
 
+    /** The table keeps changing while another process repairs or retires. */
+    private static final int MAX_ATTEMPTS = 3;
+
     final ArchiveStore store;
     final Wants wants;
 
@@ -58,6 +63,7 @@ final class Join implements AutoCloseable {
     private Map<String, Boolean> segments = Map.of();
 
     private long tableRows;
+    private boolean isWhole;
     private boolean isListed;
     private final Map<String, Optional<ObjectStorage.Info>> known = new HashMap<>();
 
@@ -83,15 +89,19 @@ final class Join implements AutoCloseable {
     /**
      * Joins the wants with a listing. They must be complete, since only older copies are sure to be listed.
      *
-     * @param lists false to list nothing, so that only reading shows what is missing. That is cheaper for a few files
+     * @param lists false to list nothing and read only the rows that are needed, so that only reading shows what is
+     *     missing. That is cheaper for a few files
      */
     static Join of(ArchiveStore store, Wants wants, Promise promise, boolean lists) throws FsException, IOException {
-        while (true) {
+        for (int attempt = 1; ; attempt++) {
             Join join = new Join(store, wants, promise);
             try {
                 join.fill(lists);
                 // A prune may have moved copies, and deleted their pack, between the table and the listing.
-                if (join.missing.count() == 0 || store.table().segments().equals(join.segments.keySet())) {
+                if (!lists
+                        || join.missing.count() == 0
+                        || attempt == MAX_ATTEMPTS
+                        || store.table().segments().equals(join.segments.keySet())) {
                     return join;
                 }
             } catch (FsException | IOException | RuntimeException e) {
@@ -103,57 +113,73 @@ final class Join implements AutoCloseable {
     }
 
     private void fill(boolean lists) throws FsException, IOException {
-        segments = store.table()
-                .forEach(row -> table.add(key(row.name()) + HexFormat.of().toHexDigits(tableRows++) + " " + row.at()));
-        if (lists) {
-            list();
+        isWhole = lists;
+        if (isWhole) {
+            segments = store.table()
+                    .forEach(row ->
+                            table.add(key(row.name()) + HexFormat.of().toHexDigits(tableRows++) + " " + row.at()));
+        } else {
+            boolean _ = store.table().refresh();
         }
-        wants.forEach(version -> {
-            Set<Map.Entry<ObjectName, CopyLocation>> added = new HashSet<>();
-            for (Want want : version) {
-                Duty duty = promise.of(want);
-                CopyLocation at = duty == Duty.NONE ? null : locate(want);
-                if (at != null && added.add(Map.entry(want.record().object(), at))) {
-                    held.add(new Row(want, at));
-                }
-                if (isMissing(want, duty, at, version)
-                        && added.add(
-                                Map.entry(want.record().object(), want.record().location()))) {
-                    String where = want.record().store() == store.id()
-                            ? "object "
-                                    + Storages.where(
-                                            store.location(),
-                                            Objects.requireNonNullElse(
-                                                    want.record().location().in(),
-                                                    want.record().location().object()))
-                            : "its inherited copy in " + store.location();
-                    missing.add(new Row(want, want.record().location(), where + " is missing or was cut short"));
-                }
-            }
-        });
+        if (isWhole && !store.layout().needsDrives()) {
+            list(ObjectStorage.CONTENTS);
+            isListed = true;
+        }
+        wants.forEach(this::addRows);
     }
 
-    /** Lists the store, unless that was done, or it is on tape. */
-    void list() throws IOException {
-        if (!isListed && !store.layout().needsDrives()) {
-            for (String folder : ObjectStorage.CONTENTS) {
+    private void addRows(List<Want> version) throws IOException {
+        Set<Map.Entry<ObjectName, CopyLocation>> added = new HashSet<>();
+        // Of the records that lead to one copy, that of this store gets the row: it gets the mark if that is damaged.
+        for (Want want : version.stream()
+                .sorted(Comparator.comparing(Want::kind)
+                        .thenComparing(one -> one.record().store() != store.id()))
+                .toList()) {
+            Duty duty = promise.of(want);
+            CopyLocation at = duty == Duty.NONE ? null : locate(want);
+            CopyLocation hint = want.record().location();
+            if (at != null && added.add(Map.entry(hint.name(), at))) {
+                held.add(new Row(want, at));
+            } else if (at == null && isOwed(want, version) && added.add(Map.entry(hint.name(), hint))) {
+                String what = want.record().store() == store.id()
+                        ? "object " + Storages.where(store.location(), hint.object())
+                        : "its inherited copy in " + store.location();
+                missing.add(new Row(want, hint, what + " is missing or was cut short"));
+            }
+        }
+    }
+
+    /** Lists some folders, unless all of the store was listed. */
+    void list(Collection<String> folders) throws IOException {
+        if (!isListed) {
+            for (String folder : folders) {
                 objects.add(store.storage(), folder);
             }
-            isListed = true;
+            known.clear();
             // A directory that is not mounted looks empty.
             store.checkPresent();
         }
     }
 
-    private boolean isMissing(Want want, Duty duty, @Nullable CopyLocation at, List<Want> version) throws IOException {
-        if (at != null || duty.compareTo(Duty.HAVE) < 0) {
+    /** Returns the names of the damaged segments of the table. */
+    List<String> damagedSegments() {
+        return segments.keySet().stream()
+                .filter(name -> !segments.getOrDefault(name, true))
+                .toList();
+    }
+
+    boolean isListed() {
+        return isListed;
+    }
+
+    /** Returns whether it is damage if the store lacks a copy. */
+    boolean isOwed(Want want, List<Want> version) throws IOException {
+        if (promise.of(want) != Duty.HAVE) {
             return false;
         }
         CopyLocation row = row(want.record().object());
-        if (row != null && Table.GIVEN_UP.equals(row.in()) && !want.isPresent()) {
-            return false;
-        }
-        return duty == Duty.INHERIT || !isCovered(want, version);
+        boolean isGivenUp = row != null && Table.GIVEN_UP.equals(row.in()) && !want.isPresent();
+        return !isGivenUp && !isCovered(want, version);
     }
 
     /** Returns whether the inode with a record of another store has a record of this store too, which a reader uses. */
@@ -174,6 +200,9 @@ final class Join implements AutoCloseable {
     }
 
     private @Nullable CopyLocation row(ObjectName name) throws IOException {
+        if (!isWhole) {
+            return store.table().lookUp(name);
+        }
         List<String> rows = tableRows == 0 ? List.of() : table.startingWith(key(name));
         return rows.isEmpty() ? null : CopyLocation.parse(rows.getLast().split(" ", 3)[2]);
     }
@@ -250,15 +279,8 @@ final class Join implements AutoCloseable {
     }
 
     /** Returns whether the store has a wanted copy, or its lack is damage. */
-    boolean holdsOrOwes(Want want) throws IOException {
-        Duty duty = promise.of(want);
-        return duty != Duty.NONE
-                && (locate(want) != null
-                        || isMissing(
-                                want,
-                                duty,
-                                null,
-                                wants.of(want.ino(), want.record().version())));
+    boolean holdsOrOwes(Want want, List<Want> version) throws IOException {
+        return promise.of(want) != Duty.NONE && (locate(want) != null || isOwed(want, version));
     }
 
     /**
@@ -266,11 +288,16 @@ final class Join implements AutoCloseable {
      * pack.
      */
     void forEachObject(Visitor visitor) throws FsException, IOException {
+        forEachObject("", visitor);
+    }
+
+    /** Visits those objects whose names begin with a prefix. */
+    void forEachObject(String prefix, Visitor visitor) throws FsException, IOException {
         Rows.ByObject rows = held.byObject();
         SequencedMap<ObjectStorage.Info, List<Row>> together = new LinkedHashMap<>();
         long[] bytes = {0};
         objects.forEach(object -> {
-            if (ArchiveStore.holdsCopies(object.name())) {
+            if (object.name().startsWith(prefix) && ArchiveStore.holdsCopies(object.name())) {
                 together.put(object, rows.in(object.name()));
                 bytes[0] += Math.clamp(object.bytes(), 8 << 10, PackIndex.READ_BYTES)
                         + 512L * together.lastEntry().getValue().size();

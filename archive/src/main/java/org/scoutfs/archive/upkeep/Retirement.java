@@ -1,6 +1,9 @@
 package org.scoutfs.archive.upkeep;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +29,7 @@ import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.store.Table;
 import org.scoutfs.archive.store.VerifyState;
@@ -77,7 +81,6 @@ public final class Retirement {
         this.log = context.log();
         this.store = store;
         this.heir = heir;
-
         this.progress = new RetirementProgress(context, store.id());
     }
 
@@ -102,22 +105,25 @@ public final class Retirement {
             requireSameStores();
 
             progress.begin("listing the copies that are needed");
-            List<ArchiveStore> answering = context.stores().answering(StoreSet.TIMEOUT_NANOS);
+            List<ArchiveStore> answering = new ArrayList<>(context.stores().answering(StoreSet.TIMEOUT_NANOS));
+            boolean allAnswer = context.stores().missing().isEmpty()
+                    && answering.containsAll(context.stores().all());
+            answering.removeIf(other -> !Ownership.isOwner(volume, other));
             ArchiveSettings settings = ArchiveSettings.read(volume);
-            long cutOff = context.nowSeconds() - KeepPast.longest(settings, answering);
+            long cutOff = Prune.ofAllStores(settings, context.nowSeconds() - KeepPast.longest(settings, answering));
             wants.readFiles(volume, VolumeIndexes.Failed.THROW, _ -> {});
             Past past = new Past(volume, answering, context.stores().host(), context.nowSeconds());
-            past.read(Prune.ofAllStores(settings, cutOff), wants);
+            past.read(cutOff, wants);
 
             progress.begin("copying the earlier states");
-            long lostStates = new CatalogRepair(context, heir, past, cutOff).run(CatalogRepair.Depth.ALL, true);
+            long lostStates = new CatalogRepair(context, heir, past, cutOff).complete();
             Transfer transfer = copyContents(wants, Promise.of(store.id(), settings, past, cutOff));
             volume.sync();
 
+            requireAll(allAnswer);
             Result result = new Result(
                     transfer.copies, transfer.bytes, past.after(cutOff).size(), transfer.failed + lostStates);
             if (result.failed == 0) {
-                requireAll(answering);
                 requireSameStores();
                 setStoreState(KnownStore.State.RETIRED);
                 Handover.takeFromVolume(volume, store);
@@ -126,9 +132,14 @@ public final class Retirement {
         }
     }
 
-    private void requireAll(List<ArchiveStore> answering) throws FsException {
-        if (!context.stores().missing().isEmpty()
-                || answering.size() < context.stores().all().size()) {
+    /** A store that is only lent to the volume has none of its states, but one that awaits its adoption may. */
+    private void requireAll(boolean allAnswer) throws FsException {
+        for (ArchiveStore other : context.stores().all()) {
+            if (Ownership.awaitsAdoption(volume, other)) {
+                throw new FsException(Errno.EAGAIN, Ownership.adoptionText(other));
+            }
+        }
+        if (!allAnswer) {
             throw new FsException(
                     Errno.EAGAIN,
                     "the store " + context.stores().shown(store.id())
@@ -137,28 +148,60 @@ public final class Retirement {
         }
     }
 
-    /** The heir inherits what the store must have, and any other wanted version that it holds. */
+    /**
+     * The heir inherits what the store must have, and any other wanted version that it holds. It gets a row for each,
+     * after the copy was read. The rows that it had before may lead to copies that have rotted since, so these are read
+     * first, and an empty object then tells a later run that all rows are recent.
+     */
     private Transfer copyContents(Wants wants, Promise ofStore) throws FsException, IOException, InterruptedException {
         adoptStrays(wants, ofStore);
+        KnownStore known = ArchiveSettings.read(volume).store(store.id());
+        String recent = "upkeep/heir-of-%016x-%d".formatted(store.id(), known == null ? 0 : known.sinceSeconds());
+        boolean rowsAreRecent = heir.storage().info(recent) != null;
         try (Join old = Join.of(store, wants, ofStore, true);
-                Join join = Join.of(
-                        heir,
-                        wants,
-                        want -> want.record().store() == heir.id()
-                                ? Duty.KEEP
-                                : isInherited(want, old) ? Duty.INHERIT : Duty.NONE,
-                        true)) {
-            Transfer transfer = new Transfer(join.missing.count());
-            progress.begin("copying the contents");
-            try (Fill fill = new Fill(context, join, transfer)) {
-                fill.run(join.missing);
+                Join join = Join.of(heir, wants, _ -> Duty.KEEP, true);
+                Rows doubtful = new Rows(wants);
+                Rows lacking = new Rows(wants)) {
+            wants.forEach(version -> {
+                for (Want want : inherited(version, old)) {
+                    Row row = new Row(want, want.record().location());
+                    if (join.inTable(want.record().object()) == null) {
+                        lacking.add(row);
+                    } else if (!rowsAreRecent) {
+                        doubtful.add(row);
+                    }
+                }
+            });
+            for (String segment : join.damagedSegments()) {
+                heir.table().salvage(segment);
             }
+            Transfer transfer = new Transfer(old, doubtful.count() + lacking.count());
+            progress.begin("copying the contents");
+            fill(join, doubtful, transfer);
+            if (transfer.failed == 0) {
+                heir.storage().put(recent, new byte[0]);
+            }
+            fill(join, lacking, transfer);
             return transfer;
         }
     }
 
-    private boolean isInherited(Want want, Join old) throws IOException {
-        return want.kind() != Want.Kind.OUTDONE && old.holdsOrOwes(want);
+    private void fill(Join join, Rows rows, Transfer transfer) throws FsException, IOException, InterruptedException {
+        try (Fill fill = new Fill(context, join, transfer)) {
+            fill.run(rows);
+        }
+    }
+
+    /** Returns one want for each name of a version that the heir inherits. */
+    private static Collection<Want> inherited(List<Want> version, Join old) throws IOException {
+        Map<ObjectName, Want> names = new LinkedHashMap<>();
+        for (Want want : version) {
+            ObjectName name = want.record().object();
+            if (!names.containsKey(name) && want.kind() != Want.Kind.OUTDONE && old.holdsOrOwes(want, version)) {
+                names.put(name, want);
+            }
+        }
+        return names.values();
     }
 
     /** Gives a row to each copy that is wanted only by the record of another store, which may be lost. */
@@ -177,13 +220,15 @@ public final class Retirement {
 
     /** Counts the copies that the heir gets. */
     private final class Transfer implements Fill.Outcomes {
+        private final Join old;
         private final long all;
         private long done;
         private long copies;
         private long bytes;
         private long failed;
 
-        Transfer(long all) {
+        Transfer(Join old, long all) {
+            this.old = old;
             this.all = all;
         }
 
@@ -205,9 +250,23 @@ public final class Retirement {
             if (!(why instanceof ObjectException) || Timeouts.isTimeout(why)) {
                 throw why;
             }
+            // A store on tape has no listing, so only now does it show that it lacks a copy that it need not have.
+            if (store.layout().needsDrives() && !isOwed(row) && store.isMissing(row.at())) {
+                return;
+            }
             failed++;
             log.problem("cannot copy " + volume.name(row.want().ino()) + " as it was archived at "
                     + LocalTimes.text(row.record().archivedSeconds()) + ": " + Reason.of(why));
+        }
+
+        private boolean isOwed(Row row) throws IOException {
+            List<Want> version = old.wants.of(row.want().ino(), row.record().version());
+            for (Want want : version) {
+                if (want.record().object().equals(row.record().object()) && old.isOwed(want, version)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -215,12 +274,10 @@ public final class Retirement {
     private void requireSameStores() throws FsException, IOException {
         context.stamps(heir).prove();
         store.checkPresent();
-
         context.stamps(store).requireAgreement();
     }
 
     private void setStoreState(KnownStore.State state) throws FsException, IOException {
-
         long now = context.nowSeconds();
         long usedSeconds = usedSince(now);
         ArchiveSettings.change(volume, clock, present -> {

@@ -63,6 +63,12 @@ final class Rows implements AutoCloseable {
         boolean batch(List<Row> rows) throws FsException, IOException;
     }
 
+    /** Receives all rows. */
+    @FunctionalInterface
+    interface Batches {
+        void batch(List<Row> rows) throws FsException, IOException;
+    }
+
     Rows(Wants wants) {
         this.wants = wants;
     }
@@ -101,6 +107,13 @@ final class Rows implements AutoCloseable {
             }
             return rows;
         }
+    }
+
+    void forEach(Batches visitor) throws FsException, IOException {
+        boolean _ = forEach("", _ -> true, batch -> {
+            visitor.batch(batch);
+            return true;
+        });
     }
 
     /**

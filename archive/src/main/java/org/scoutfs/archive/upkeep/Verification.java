@@ -3,14 +3,14 @@ package org.scoutfs.archive.upkeep;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.files.FileStatuses;
@@ -22,7 +22,7 @@ import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.store.RewriteLimit;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.upkeep.CatalogRepair.Depth;
 import org.scoutfs.archive.upkeep.Promise.Duty;
@@ -34,28 +34,13 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * One run of verification and repair in some stores. It looks for missing states and copies in the listings, and then
- * reads copies in the order of their addresses. A run with a budget goes on from the cursor of its round, which it
- * saves as it goes, so it may be killed at any time. Two runs at once only repeat work. Not thread-safe.
+ * One run of verification and repair in some stores. It looks for missing states and copies in the listings, reads
+ * copies as far as the {@link ReadRound} allows, and gives the missing and damaged ones to {@link Fill}. Two runs at
+ * once only repeat work. Not thread-safe.
  */
 public final class Verification {
-    /** The past takes a read of the whole catalog, so only each seventh daily run searches it. */
-    private static final long PAST_SECONDS = TimeUnit.HOURS.toSeconds(6 * 24 + 12);
-
-    /** Even a copy with no bytes to read has a cost, so that every run ends. */
-    private static final long MIN_COPY_BYTES = 4096;
-
-    /** The cost of the requests that compare a cold object outside a pack. */
-    private static final long COLD_BYTES = 256 << 10;
-
-    /** A cursor begins with one of these. A round reads the copies of the present files first. */
-    private static final String PRESENT = "present ";
-
-    private static final String EARLIER = "earlier ";
-
     private final ArchiveContext context;
     private final Volume volume;
-    private final long now;
 
     /**
      * What a run does in one store.
@@ -93,7 +78,6 @@ public final class Verification {
     public Verification(ArchiveContext context) {
         this.context = context;
         this.volume = context.volume();
-        this.now = context.nowSeconds();
     }
 
     /**
@@ -103,9 +87,19 @@ public final class Verification {
      */
     public void run(Map<ArchiveStore, Options> stores, @Nullable InodeSet named, Results results)
             throws FsException, IOException, InterruptedException {
-        LongPredicate inos = named == null ? _ -> true : named::contains;
+        // The states in a store that is only lent to this volume, as for a drill, are those of another one.
+        Map<Long, Map<ArchiveStore, Options>> byOwner = new LinkedHashMap<>();
+        stores.forEach((store, options) -> byOwner.computeIfAbsent(store.fsid(), _ -> new LinkedHashMap<>())
+                .put(store, options));
+        for (Map<ArchiveStore, Options> ofOwner : byOwner.values()) {
+            runOfOneOwner(ofOwner, named, results);
+        }
+    }
+
+    private void runOfOneOwner(Map<ArchiveStore, Options> stores, @Nullable InodeSet named, Results results)
+            throws FsException, IOException, InterruptedException {
         List<StoreRun> runs = new ArrayList<>();
-        try (Wants wants = Wants.of(context, inos)) {
+        try (Wants wants = Wants.of(context, named == null ? _ -> true : named::contains)) {
             for (Map.Entry<ArchiveStore, Options> store : stores.entrySet()) {
                 try {
                     runs.add(new StoreRun(store.getKey(), store.getValue(), wants, named));
@@ -113,25 +107,30 @@ public final class Verification {
                     results.failed(store.getKey(), e);
                 }
             }
+            if (runs.isEmpty()) {
+                return;
+            }
             boolean readsPast = runs.stream().anyMatch(StoreRun::needsPast);
-            List<ArchiveStore> sources =
-                    named == null || readsPast ? context.stores().answering(StoreSet.TIMEOUT_NANOS) : List.of();
-            Past past = new Past(
-                    sources.isEmpty() ? null : volume, sources, context.stores().host(), now);
-            long cutOff = now - KeepPast.longest(ArchiveSettings.read(volume), sources);
+            Past past = listPast(named == null || readsPast ? runs : List.of());
+            ArchiveSettings settings = ArchiveSettings.read(volume);
+            long keepPast = KeepPast.longest(settings, past.stores());
+            long cutOff = Prune.ofAllStores(settings, context.nowSeconds() - keepPast);
             readFiles(wants, named, runs);
             if (readsPast) {
-                past.read(Prune.ofAllStores(ArchiveSettings.read(volume), cutOff), wants);
+                past.read(cutOff, wants);
             }
-            // Cold copies are awaited only in the second step, so that the restores of all stores run side by side.
-            each(runs, results, run -> run.begin(past, cutOff, readsPast));
-            each(
-                    runs,
-                    results,
-                    run -> results.verified(
-                            run.store,
-                            run.findings,
-                            run.finish(inos, readsPast && past.lost(cutOff).isEmpty())));
+            boolean knowsPast = readsPast && past.lost(cutOff).isEmpty();
+
+            if (named == null) {
+                each(runs, results, run -> run.verifyCatalog(past, cutOff, readsPast));
+            }
+            // Cold copies are awaited only in the last step, so that the restores of all stores run side by side.
+            long ofStores = keepPast > settings.value(Setting.KEEP_PAST) ? keepPast : 0;
+            each(runs, results, run -> run.verifyCopies(past, ofStores, readsPast));
+            each(runs, results, run -> {
+                run.finish(knowsPast);
+                results.verified(run.store, run.findings, run.round.isComplete());
+            });
         } catch (CancellationException e) {
             throw new InterruptedIOException(e.getMessage());
         } finally {
@@ -139,6 +138,24 @@ public final class Verification {
                 run.close();
             }
         }
+    }
+
+    /** Lists the states of the stores that are verified, and of their owner's other stores as far as these answer. */
+    private Past listPast(List<StoreRun> runs) throws FsException, IOException {
+        Set<ArchiveStore> sources = new LinkedHashSet<>();
+        runs.forEach(run -> sources.add(run.store));
+        long owner =
+                runs.isEmpty() ? Ownership.NO_VOLUME : runs.getFirst().store.fsid();
+        if (owner != Ownership.NO_VOLUME) {
+            context.stores().answering(StoreSet.TIMEOUT_NANOS).stream()
+                    .filter(other -> other.fsid() == owner)
+                    .forEach(sources::add);
+        }
+        return new Past(
+                owner == volume.fsid() ? volume : null,
+                List.copyOf(sources),
+                context.stores().host(),
+                context.nowSeconds());
     }
 
     private void readFiles(Wants wants, @Nullable InodeSet named, List<StoreRun> runs) throws FsException, IOException {
@@ -195,27 +212,15 @@ public final class Verification {
     private final class StoreRun {
         final ArchiveStore store;
         final Findings findings;
+        final ReadRound round;
         private final Options options;
         private final Wants wants;
         private final @Nullable InodeSet named;
-        private final RewriteLimit limit;
-        private final VerifyState saved;
-        private final boolean beginsRound;
 
         private @Nullable Join join;
         private @Nullable CopyScan scan;
 
-        /** The round without what this run has found; null if none is due. */
-        private final VerifyState.@Nullable Round round;
-
-        private String cursor;
-        private long pastSeconds;
-        private long spentBytes;
-        private long allBytes;
-        private boolean complete;
-
-        StoreRun(ArchiveStore store, Options options, Wants wants, @Nullable InodeSet named)
-                throws FsException, IOException {
+        StoreRun(ArchiveStore store, Options options, Wants wants, @Nullable InodeSet named) throws IOException {
             this.store = store;
             this.options = options;
             this.wants = wants;
@@ -223,167 +228,83 @@ public final class Verification {
             if (options.repair) {
                 Prune.migrate(store);
             }
-            this.limit = new RewriteLimit(store, context.clock());
-            this.saved = Objects.requireNonNullElse(
-                    named == null ? VerifyState.read(store.storage()) : null, VerifyState.begunAt(now));
-            VerifyState.Round last = saved.complete();
-            this.beginsRound = options.budget == null
-                    || saved.reading() == null
-                            && (last == null || Math.abs(now - last.beganSeconds()) >= options.budget.everySeconds);
-            this.round = beginsRound ? new VerifyState.Round(now) : saved.reading();
-            this.cursor = beginsRound ? PRESENT : saved.cursor();
-            this.pastSeconds = saved.pastSeconds();
             this.findings = new Findings(context, store, wants, options.repair);
+            this.round = new ReadRound(
+                    context, store, findings, options.budget, named == null && Ownership.isOwner(volume, store));
         }
 
+        /** A note ends only when the copies that earlier states need were read too. */
         boolean needsPast() {
-            return named != null
-                    ? findings.noted().stream().anyMatch(named::contains)
-                    : beginsRound
-                            || round != null && cursor.startsWith(EARLIER)
-                            || !findings.noted().isEmpty()
-                            || Math.abs(now - pastSeconds) >= PAST_SECONDS;
+            return named == null
+                    ? round.needsPast() || !findings.noted().isEmpty()
+                    : findings.noted().stream().anyMatch(named::contains);
         }
 
-        void begin(Past past, long cutOff, boolean hasPast) throws FsException, IOException {
-            if (named == null) {
-                boolean hadDamage = findings.noted().contains(DamageNotes.LOST_STATES)
-                        || findings.noted().contains(DamageNotes.CATALOG);
-                Depth depth = beginsRound || hadDamage
-                        ? Depth.ALL
-                        : hasPast || !store.storage().isRemote() ? Depth.LATEST : Depth.NOTHING;
-                findings.damagedStates(new CatalogRepair(context, store, past, cutOff).run(depth, options.repair));
-                pastSeconds = hasPast ? now : pastSeconds;
+        /** Reading from a bucket may be billed, so less of its catalog is read between the beginnings of rounds. */
+        void verifyCatalog(Past past, long cutOff, boolean hasPast) throws FsException, IOException {
+            Depth depth;
+            if (round.begins
+                    || findings.noted().contains(DamageNotes.LOST_STATES)
+                    || findings.noted().contains(DamageNotes.CATALOG)) {
+                depth = Depth.ALL;
+            } else if (store.storage().isRemote()) {
+                depth = hasPast ? Depth.LATEST : Depth.NOTHING;
+            } else {
+                depth = hasPast ? Depth.ALL : Depth.LATEST;
             }
-            Promise promise = Promise.of(store.id(), ArchiveSettings.read(volume), past, cutOff);
-            // Cartridges are verified as a whole, so only the present files are compared with their indexes.
-            Join rows = Join.of(
-                    store,
-                    wants,
-                    store.layout().needsDrives()
-                            ? want -> want.isPresent() && want.record().store() == store.id() ? Duty.HAVE : Duty.NONE
-                            : promise,
-                    named == null);
-            join = rows;
-            CopyScan reader = new CopyScan(context, rows, options, findings);
-            scan = reader;
-            rows.missing.forEach("", _ -> true, missing -> {
-                for (Row row : missing) {
+            findings.damagedStates(new CatalogRepair(context, store, past, cutOff).verify(depth, options.repair));
+        }
+
+        /** @param keepPast that of a store, if it is longer than the one of the volume; else 0 */
+        void verifyCopies(Past past, long keepPast, boolean hasPast) throws FsException, IOException {
+            // A run may take weeks, and prune may meanwhile remove the copies of the states that expire.
+            findings.excuse(want -> promise(past, keepPast).of(want) == Duty.NONE);
+            join = Join.of(store, wants, promise(past, keepPast), named == null);
+            for (String segment : join.damagedSegments()) {
+                if (options.repair) {
+                    store.table().salvage(segment);
+                }
+                findings.damagedTable(Storages.where(store.location(), segment));
+            }
+            scan = new CopyScan(context, join, options, findings);
+            join.missing.forEach(batch -> {
+                for (Row row : batch) {
                     findings.damaged(row);
                 }
-                return true;
             });
-            Set<Long> early = options.budget == null ? Set.of() : readSuspects(rows, reader);
-            complete = round != null
-                    && read(rows, reader, PRESENT, early)
-                    && (hasPast || named != null)
-                    && read(rows, reader, EARLIER, early);
+            round.read(join.held, scan, hasPast);
         }
 
-        /** Reads the copies that had damage, beyond the budget, and adds up what all would cost. */
-        private Set<Long> readSuspects(Join rows, CopyScan reader) throws FsException, IOException {
-            Set<Long> inos = new HashSet<>();
-            rows.held.forEach("", _ -> true, batch -> {
-                for (Row row : batch) {
-                    allBytes += cost(row, reader);
-                }
-                List<Row> suspects = batch.stream()
-                        .filter(row -> findings.hadDamage(row.want().ino()))
-                        .toList();
-                suspects.forEach(row -> inos.add(row.want().ino()));
-                reader.read(suspects);
-                return true;
-            });
-            return inos;
-        }
-
-        private long cost(Row row, CopyScan reader) throws IOException {
-            boolean ownRequest = !row.at().isInPack() && !store.layout().needsDrives();
-            return reader.isOnlyCompared(row)
-                    ? ownRequest ? COLD_BYTES : MIN_COPY_BYTES
-                    : Math.max(MIN_COPY_BYTES, row.bytes());
-        }
-
-        /** Reads one half of a round from the cursor on. Returns false if the budget has ended before it. */
-        private boolean read(Join rows, CopyScan reader, String half, Set<Long> skipped)
-                throws FsException, IOException {
-            if (half.equals(PRESENT) && cursor.startsWith(EARLIER)) {
-                return true;
+        /** Cartridges are verified as a whole, so only the present files are compared with their indexes. */
+        private Promise promise(Past past, long keepPast) throws FsException {
+            if (store.layout().needsDrives()) {
+                return want -> want.isPresent() && want.record().store() == store.id() ? Duty.HAVE : Duty.NONE;
             }
-            String after = cursor.startsWith(half) ? cursor.substring(half.length()) : "";
-            boolean ended = rows.held.forEach(
-                    after,
-                    row -> row.want().isPresent() == half.equals(PRESENT)
-                            && !skipped.contains(row.want().ino()),
-                    batch -> {
-                        int count = 0;
-                        // The first copy is always read, because one that is larger than the budget would block the
-                        // round.
-                        for (; count < batch.size(); count++) {
-                            long cost = cost(batch.get(count), reader);
-                            if (options.budget != null
-                                    && (spentBytes > 0 || options.budget.bytes == 0)
-                                    && cost > options.budget.bytes - spentBytes) {
-                                break;
-                            }
-                            spentBytes += cost;
-                        }
-                        reader.read(batch.subList(0, count));
-                        cursor = count == 0
-                                ? cursor
-                                : half + batch.get(count - 1).key();
-                        // Copies that wait for a restore are read at the end. Until then, the saved cursor stays before
-                        // them.
-                        if (options.budget != null && !reader.isWaiting() && limit.allows(false)) {
-                            save();
-                        }
-                        return count == batch.size();
-                    });
-            cursor = ended ? EARLIER : cursor;
-            return ended;
+            ArchiveSettings settings = ArchiveSettings.read(volume);
+            long cutOff = context.nowSeconds() - Math.max(keepPast, settings.value(Setting.KEEP_PAST));
+            return Promise.of(store.id(), settings, past, cutOff);
         }
 
-        /** Returns whether the round is complete. */
-        boolean finish(LongPredicate inos, boolean readPast) throws FsException, IOException, InterruptedException {
+        void finish(boolean knowsPast) throws FsException, IOException, InterruptedException {
             Objects.requireNonNull(scan).awaitCold();
             try (Fill fill = new Fill(context, Objects.requireNonNull(join), findings)) {
                 fill.run(findings.damaged);
+                tryToWrite(() -> findings.clearNotes(named == null ? _ -> true : named::contains, knowsPast));
+            } finally {
+                // The rounds go on even if the store takes no repaired copy.
+                tryToWrite(round::save);
             }
+        }
+
+        /** A store that can only be read is verified all the same. */
+        private void tryToWrite(StoreSet.Step write) {
             try {
-                findings.clearNotes(inos, readPast);
-                if (named == null) {
-                    save();
-                }
+                write.run();
             } catch (IOException e) {
-                // A store that can only be read is verified all the same.
                 context.log()
                         .problem("cannot save the result of the verification in " + store.location() + ": "
                                 + Reason.of(e));
             }
-            return complete || round == null;
-        }
-
-        private void save() throws IOException {
-            if (!Ownership.isOwner(volume, store)) {
-                return;
-            }
-            VerifyState.Round reached = round == null ? null : round.plus(findings.counts());
-            Budget budget = options.budget;
-            long bytes = pastSeconds == now
-                    ? allBytes
-                    : Math.max(allBytes, saved.pace().allBytes());
-            new VerifyState(
-                            saved.firstSeconds(),
-                            findings.counts(),
-                            pastSeconds,
-                            complete ? null : reached,
-                            cursor,
-                            complete ? reached : saved.complete(),
-                            budget == null
-                                    ? saved.pace()
-                                    : new VerifyState.Pace(budget.bytes, budget.maxAgeSeconds, bytes))
-                    .write(store.storage());
-            limit.countWrite();
         }
 
         void close() throws IOException {

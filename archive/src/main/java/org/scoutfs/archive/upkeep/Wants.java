@@ -161,6 +161,7 @@ public final class Wants implements AutoCloseable {
     }
 
     /** Returns a want as text, which only this instance can {@link #decode}. */
+    @SuppressWarnings("EnumOrdinal") // the lines sort by it, and no other process reads them
     String encode(Want want) {
         CatalogState state = want.state();
         if (state != null && stateIndexes.putIfAbsent(state, states.size()) == null) {
@@ -170,6 +171,7 @@ public final class Wants implements AutoCloseable {
                 + want.record().text();
     }
 
+    @SuppressWarnings("EnumOrdinal")
     Want decode(String text) {
         String[] words = text.split(",", 3);
         return new Want(

@@ -8,7 +8,7 @@
  * Promise        which of those one store keeps, and which it must have
  * Join           where that store has each, and which it lacks
  *
- * Verification   reads the copies (CopyScan), and gives the missing and damaged ones to Fill
+ * Verification   reads the copies (ReadRound, CopyScan), and gives the missing and damaged ones to Fill
  * Retirement     has Fill give the heir all that the old store holds
  * Prune          condemns what is spare (Sweep), and deletes what was condemned days ago (Condemned)
  * Schedule       says when an agent does these

@@ -16,9 +16,7 @@ interface Promise {
         /** The store keeps one copy, if it has any. */
         KEEP,
         /** The lack of a copy is damage, unless the store has a twin by a record of its own. */
-        HAVE,
-        /** The store has to have a row in its table, which it gets only after the copy was read. */
-        INHERIT
+        HAVE
     }
 
     Duty of(Want want) throws IOException;

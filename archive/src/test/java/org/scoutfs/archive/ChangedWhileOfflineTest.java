@@ -38,6 +38,7 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -267,7 +268,7 @@ class ChangedWhileOfflineTest {
             release();
             store(1);
             ArchiveStore files = stores.getFirst();
-            Files.delete(TestStores.path(files, record(files).object()));
+            Files.delete(TestStores.path(files, record(files).location()));
             assertThat(verify(files, true)).isZero();
             assertThat(record(files).object())
                     .isEqualTo(record(stores.getLast()).object());
@@ -298,8 +299,10 @@ class ChangedWhileOfflineTest {
                         Files.setLastModifiedTime(path, FileTime.fromMillis(0));
                     }
                 }
-                assertThat(new Prune(volume, store, node.host, log, new PruneOptions(0, 0, false))
-                                .run()
+                assertThat(TestUpkeep.prune(
+                                        TestContexts.of(volume, stores, node.host, log),
+                                        store,
+                                        new Prune.Options(0, 0, false, true, true, true))
                                 .kept())
                         .isEqualTo(2);
                 assertThat(verify(store, false)).as("no record names it").isOne();
@@ -468,9 +471,12 @@ class ChangedWhileOfflineTest {
 
     /** @return how many files are damaged */
     private long verify(ArchiveStore store, boolean repair) throws Exception {
-        Verifier verifier = new Verifier(TestContexts.of(volume, stores, node.host, log), store, repair);
-        verifier.verify(file.ino());
-        return verifier.damaged();
+        return TestUpkeep.verify(
+                        TestContexts.of(volume, stores, node.host, log),
+                        store,
+                        new Verification.Options(repair, true, null),
+                        file.ino())
+                .damaged();
     }
 
     private void assertWhole() throws FsException {

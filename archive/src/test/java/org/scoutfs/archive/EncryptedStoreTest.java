@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.Checked;
+import org.scoutfs.archive.pool.CopyAccess;
 import org.scoutfs.archive.pool.StoreOpener;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -30,6 +33,7 @@ import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
+import org.scoutfs.archive.store.Table;
 import org.scoutfs.host.Host;
 
 class EncryptedStoreTest {
@@ -83,7 +87,7 @@ class EncryptedStoreTest {
     }
 
     @Test
-    void aPackIsRepairedAndShrunkAroundADamagedChunk() throws IOException {
+    void aDamagedChunkOfAPackCostsOnlyItsOwnCopies() throws IOException {
         ArchiveStore store = create(TestKeys.KEY.publicKey());
         Map<CopyLocation, PackWriter.Encoded> copies = new LinkedHashMap<>();
         try (PackWriter pack = store.newPack(1)) {
@@ -103,7 +107,12 @@ class EncryptedStoreTest {
 
         for (CopyLocation damaged : all.subList(2, 5)) {
             assertThatThrownBy(() -> store.open(damaged)).isInstanceOf(DamagedObjectException.class);
-            store.rewrite(Map.of(damaged, copies.get(damaged)), 2);
+            try (PackWriter other = store.newPack(2);
+                    Table.Rows rows = new Table.Rows()) {
+                rows.add(damaged.name(), other.add(copies.get(damaged)));
+                other.finish();
+                store.table().add(rows);
+            }
         }
 
         for (CopyLocation location : all) {
@@ -111,8 +120,12 @@ class EncryptedStoreTest {
                 object.readAll();
             }
         }
-        assertThat(SmallObjects.readExactly(store.storage(), List.of(all.getFirst(), all.getLast())))
-                .hasSize(2);
+        try (Host host = Host.system()) {
+            assertThat(Checked.read(StoreSet.of(List.of(store), host), store, all, CopyAccess.EXACT, _ -> false)
+                            .values())
+                    .filteredOn(copy -> copy.failure() == null)
+                    .hasSize(5);
+        }
     }
 
     @ParameterizedTest

@@ -6,16 +6,16 @@ import static org.scoutfs.archive.pool.StoresFixture.B;
 import static org.scoutfs.archive.pool.StoresFixture.C;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
@@ -28,12 +28,11 @@ import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.rules.RuledVolume;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
-import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.upkeep.Retirement;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.libc.NameText;
@@ -44,7 +43,18 @@ import org.scoutfs.libc.NameText;
  */
 class JobCostsTest {
     private static final String ALL = ".*";
-    private static final String CONTENTS = "\\d+ \\w+ (objects|packs|moved|moves|tables)/.*";
+    private static final String CONTENTS = "\\d+ \\w+ (objects|packs|table|tables)/.*";
+
+    /** The requests that the jobs may take on the larger site. */
+    private static final Map<String, Long> MOST = Map.of(
+            "undelete", 17L,
+            "log", 20L,
+            "prune", 155L,
+            "search", 11L,
+            "restore", 7L,
+            "first agent", 12L,
+            "new store", 56L,
+            "retire", 37L);
 
     @Test
     void tenTimesTheFilesAndStatesTakeFewMoreRequests(@TempDir Path small, @TempDir Path large) throws Exception {
@@ -60,6 +70,7 @@ class JobCostsTest {
         }
         assertThat(many.get("prune, about packs")).isLessThan(many.get("former packs"));
         assertThat(many.get("prune")).isLessThanOrEqualTo(12 * few.get("prune"));
+        MOST.forEach((job, most) -> assertThat(many.get(job)).as(job).isLessThanOrEqualTo(most));
     }
 
     private static final class Site {
@@ -143,36 +154,31 @@ class JobCostsTest {
         }
 
         private void prune() throws Exception {
-            try (Stream<Path> all = Files.walk(f.path(A))) {
-                for (Path path : all.toList()) {
-                    Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
-                }
-            }
-            StoresFixture.Body prune = () -> assertThat(new Prune(
-                                    v.volume,
-                                    f.store(A),
-                                    v.host(),
-                                    v.log,
-                                    new PruneOptions(0, Integer.MAX_VALUE, false))
-                            .run()
-                            .problems())
-                    .as("%s", v.lines)
-                    .isZero();
-            prune.run();
+            Set<String> packs = packs();
+            f.prune(A);
+            packs.removeAll(packs());
+            costs.put("former packs", (long) packs.size());
+            StoresFixture.Body prune = () -> f.prune(A);
             costs.put("prune", f.count(ALL, prune));
             costs.put("prune, about packs", f.count(".*packs/.*", prune));
-            List<ObjectStorage.Info> lists = new ArrayList<>();
-            f.store(A).storage().forEach(MovedObjects.PREFIX, lists::add);
-            costs.put("former packs", (long) lists.size());
+        }
+
+        private Set<String> packs() throws IOException {
+            Set<String> names = new HashSet<>();
+            f.store(A).storage().forEach(PackWriter.PREFIX, pack -> names.add(pack.name()));
+            return names;
+        }
+
+        private long search() throws Exception {
+            ArchiveContext context = f.context();
+            Verification.Options options = new Verification.Options(false, false, new Verification.Budget(1, 0, 0));
+            return TestUpkeep.verify(context, context.stores().all().getFirst(), options)
+                    .damaged();
         }
 
         private void findCopies() throws Exception {
-            ScheduledVerification.Options options = new ScheduledVerification.Options(1, 0, null, false, false);
-            StoresFixture.Body search = () -> assertThat(new ScheduledVerification(
-                                    f.context(), f.context().stores().all().getFirst(), options)
-                            .run())
-                    .as("%s", v.lines)
-                    .isTrue();
+            StoresFixture.Body search =
+                    () -> assertThat(search()).as("%s", v.lines).isZero();
             costs.put("search", f.count(CONTENTS, search));
 
             // The second store has no file, so the restore has to find out whether the first one has.
@@ -191,10 +197,7 @@ class JobCostsTest {
                     Objects.requireNonNull(f.status(inos.get(30)).current(f.store(A)))
                             .location());
             Files.delete(lost);
-            assertThat(new ScheduledVerification(
-                                    f.context(), f.context().stores().all().getFirst(), options)
-                            .run())
-                    .isFalse();
+            assertThat(search()).isOne();
             new StoreHistory("of another volume", "none", List.of(), StorePosition.START)
                     .write(f.store(A).storage());
             costs.put("first agent", f.count(CONTENTS, () -> {

@@ -67,7 +67,7 @@ class SeveralStoresTest {
     }
 
     private Path object() throws IOException {
-        return TestStores.path(files, f.record(ino).object());
+        return TestStores.path(files, f.record(ino).location());
     }
 
     private Path pack() throws IOException {
@@ -153,20 +153,16 @@ class SeveralStoresTest {
         archive(packed);
         release();
         Files.delete(object());
-        Verifier verifier = f.verifier(files, List.of(files, packed), true);
-        verifier.verify(ino);
-        assertThat(verifier.summary())
+        assertThat(f.verify(files, List.of(files, packed), true, ino).summary())
                 .endsWith("damaged or missing 0; not archived at their present version 0; made anew 1");
         Files.delete(pack());
-        verifier = f.verifier(packed, List.of(files, packed), true);
-        verifier.verify(ino);
-        verifier.finish();
-        assertThat(verifier.damaged()).isZero();
+        assertThat(f.verify(packed, List.of(files, packed), true, ino).damaged())
+                .isZero();
         Files.delete(object());
         stage();
         assertThat(f.volume.inode(ino).bytes).isEqualTo(bytes(1, 5000));
         // online: the volume itself has the contents
-        f.verifier(files, List.of(files), true).verify(ino);
+        f.verify(files, List.of(files), true, ino);
         assertThat(object()).exists();
     }
 

@@ -7,6 +7,7 @@ import static org.scoutfs.archive.AgentFixture.bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -175,14 +176,12 @@ class ArchiverTest {
     @Test
     void aStoreThatIsNotMountedStopsThePassAndLosesNothing() throws Exception {
         long ino = f.volume.create(bytes(1, 100));
-        Path mark = f.root.resolve("store");
         Archiver archiver = f.archiver();
-        String text = Files.readString(mark);
-        Path hidden = Files.move(f.root.resolve("tmp"), f.root.resolve("hidden"));
-        Files.delete(mark);
+        Path hidden = Files.move(f.root, f.root.resolveSibling("hidden"));
+        Files.createDirectory(f.root);
         assertThatThrownBy(() -> archiver.pass(false)).isInstanceOf(IOException.class);
-        Files.move(hidden, f.root.resolve("tmp"));
-        Files.writeString(mark, text);
+        assertThat(f.root).isEmptyDirectory();
+        Files.move(hidden, f.root, StandardCopyOption.REPLACE_EXISTING);
         assertThat(f.store().position().seq()).isZero();
         archiver.pass(false);
         assertThat(f.isArchived(ino)).isTrue();

@@ -28,11 +28,11 @@ import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.Table;
 import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.transfer.Awaited;
 import org.scoutfs.archive.transfer.MemoryBudget;
@@ -77,6 +77,18 @@ class BatchReaderTest {
                     copies.put(version, new Copy(open, pack.add(encoded(version, size))));
                 }
                 pack.finish();
+            }
+        }
+
+        /** Writes copies into another pack, to which only the table leads. */
+        void move(List<Integer> versions) throws IOException {
+            try (PackWriter pack = open.newPack(2);
+                    Table.Rows rows = new Table.Rows()) {
+                for (int version : versions) {
+                    rows.add(copies.get(version).location().name(), pack.add(encoded(version, 0)));
+                }
+                pack.finish();
+                open.table().add(rows);
             }
         }
 
@@ -293,12 +305,10 @@ class BatchReaderTest {
     void copiesThatWereReplacedOrMovedAreFound() throws Exception {
         run(() -> {
             packInBoth();
-            Map<CopyLocation, PackWriter.Encoded> sound = new LinkedHashMap<>();
             near.damage(3);
-            near.open.rewrite(Map.of(near.copies.get(3).location(), encoded(3, 0)), 2);
-            versions(FILES).forEach(version -> sound.put(far.copies.get(version).location(), encoded(version, 0)));
+            near.move(List.of(3));
             Files.delete(far.path(0));
-            far.open.rewrite(sound, 2);
+            far.move(versions(FILES));
             far.storage.reads.clear();
 
             assertThat(readAll(near)).containsOnly(near.open);

@@ -261,11 +261,7 @@ class StoreLifeTest {
     }
 
     private long damaged(long store) throws Exception {
-        ArchiveContext context = f.context();
-        Verifier verifier = new Verifier(context, context.stores().store(store), false);
-        verifier.verifyAll();
-        verifier.finish();
-        return verifier.damaged();
+        return f.verify(store, false).damaged();
     }
 
     @Test
@@ -287,8 +283,7 @@ class StoreLifeTest {
                             .release(file, 0)
                             .outcome())
                     .isEqualTo(Releaser.Outcome.REFUSED);
-            ArchiveContext context = f.context();
-            new Verifier(context, context.stores().store(A), true).verify(file);
+            f.verify(A, true, file);
             assertThat(f.status(file).copies()).hasSize(2);
             f.release(file);
         });
@@ -369,7 +364,8 @@ class StoreLifeTest {
                     () -> ArchiveRecord.copies(v.facts(file)).stream()
                             .anyMatch(copy -> !copy.location().equals(lost)));
             assertThat(v.lines.toString()).contains("gone back in time");
-            assertThat(damaged(A)).isZero();
+            assertThat(f.verify(A, false).counts().damaged()).isZero();
+            assertThat(v.lines.toString()).as("the replica lacks a state too").contains("1 state of the catalog");
         });
     }
 

@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.files.FileStatus;
@@ -27,6 +29,9 @@ import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.upkeep.Findings;
+import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.error.FsException;
 
 /** A volume that knows its stores, with an agent that has no options. Any store can be made to hang. */
@@ -51,6 +56,15 @@ public final class StoresFixture implements AutoCloseable {
 
     /** Whether each store says that it is a bucket of its own, so that its copies count. */
     public volatile boolean apart;
+
+    /** Selects the {@link #requests} that fail. */
+    public volatile Failing failing = _ -> false;
+
+    /** Decides whether a request fails. */
+    @FunctionalInterface
+    public interface Failing {
+        boolean fails(String request) throws Exception;
+    }
 
     private final Path directory;
     private long processes = 10;
@@ -126,7 +140,11 @@ public final class StoresFixture implements AutoCloseable {
                 return method.getName().equals("location") ? "s3://bucket" + id : null;
             }
             if (arguments != null && arguments[0] instanceof String name) {
-                requests.add(id + " " + method.getName() + " " + name);
+                String request = id + " " + method.getName() + " " + name;
+                requests.add(request);
+                if (failing.fails(request)) {
+                    throw new IOException("Input/output error");
+                }
                 if (slow.containsKey(id) && method.getName().equals("create") && ObjectStorage.isContents(name)) {
                     v.pause(slow.get(id));
                 }
@@ -152,6 +170,36 @@ public final class StoresFixture implements AutoCloseable {
 
     public ArchiveStore store(long id) throws IOException {
         return open(path(id).toString());
+    }
+
+    /**
+     * Verifies a store as the command does without a budget.
+     *
+     * @param inos the files to verify; none for all files, the catalog and the past
+     */
+    public Findings verify(long id, boolean repair, long... inos) throws Exception {
+        ArchiveContext context = context();
+        ArchiveStore store = Objects.requireNonNull(context.stores().store(id));
+        return TestUpkeep.verify(context, store, new Verification.Options(repair, true, null), inos);
+    }
+
+    /** Makes all objects of a store old, and runs {@code prune --now --min-age 0} on it. */
+    public Prune.Result prune(long id) throws Exception {
+        try (Stream<Path> all = Files.walk(path(id))) {
+            for (Path path : all.toList()) {
+                Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
+            }
+        }
+        ArchiveContext context = context();
+        Prune.Result result = TestUpkeep.prune(
+                context, Objects.requireNonNull(context.stores().store(id)), TestUpkeep.now());
+        assertThat(result.problems()).as("%s", v.lines).isZero();
+        return result;
+    }
+
+    /** Sets keep-past, and confirms it. */
+    public void keepPast(long seconds) throws FsException {
+        change(settings -> KeepPast.confirm(settings.with(Setting.KEEP_PAST, seconds), v.now()));
     }
 
     public FileStatus status(long ino) throws Exception {

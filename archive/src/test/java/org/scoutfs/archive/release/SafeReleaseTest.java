@@ -78,7 +78,7 @@ class SafeReleaseTest {
         assertThat(bucket.ordered).isEmpty();
 
         bucket.cold = _ -> false;
-        f.verifier(store, List.of(store), true).verify(ino);
+        f.verify(store, List.of(store), true, ino);
         assertThat(ArchiveProgress.of(store, f.clock).troubles()).isEmpty();
         assertThat(release(ino)).isEqualTo(Releaser.Outcome.RELEASED);
     }
@@ -102,8 +102,7 @@ class SafeReleaseTest {
     void aSmallFileThatWasRepairedIsComparedWhenItIsCold() throws Exception {
         long ino = archived(5000);
         flipABit(ino);
-        f.verifier(store, List.of(store), true).verify(ino);
-        assertThat(f.record(ino).location().in().isInPack()).isFalse();
+        f.verify(store, List.of(store), true, ino);
 
         flipABit(ino);
         bucket.cold = _ -> true;

@@ -241,7 +241,7 @@ final class RosterSite implements AutoCloseable {
 
         void prune() throws Exception {
             ArchiveStore store = open("tape");
- TestUpkeep.prune(TestContexts.of(volume(), List.of(store), node.host, log), store, TestUpkeep.now());
+            TestUpkeep.prune(TestContexts.of(volume(), List.of(store), node.host, log), store, TestUpkeep.now());
         }
 
         void accept() throws Exception {

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.KnownStore.State;
@@ -162,8 +161,7 @@ class PlacementTest {
             v.stop();
 
             f.add(B);
-            ArchiveContext context = f.context();
-            new Verifier(context, context.stores().store(B), true).verify(file);
+            f.verify(B, true, file);
             assertThat(v.copies(file)).containsExactly(A);
         });
     }

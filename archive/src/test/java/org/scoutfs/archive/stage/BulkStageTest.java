@@ -24,7 +24,7 @@ class BulkStageTest {
         long one = f.released(bytes(1, 5000));
         long lost = f.released(bytes(2, 6000));
         long other = f.released(bytes(3, 7000));
-        Files.delete(TestStores.path(f.store(), f.record(lost).object()));
+        Files.delete(TestStores.path(f.store(), f.record(lost).location()));
         assertThat(stageAll(f)).isEqualTo(1);
         assertThat(f.volume.inode(one).bytes).isEqualTo(bytes(1, 5000));
         assertThat(f.volume.inode(other).bytes).isEqualTo(bytes(3, 7000));

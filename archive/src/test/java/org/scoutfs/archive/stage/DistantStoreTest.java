@@ -19,6 +19,7 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.BatchReader;
@@ -37,7 +38,10 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StagedParts;
 import org.scoutfs.archive.threads.Workers;
+import org.scoutfs.archive.upkeep.CopyScan;
+import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.Retirement;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.host.HostClock;
@@ -131,14 +135,16 @@ class DistantStoreTest {
     void manyFilesAreInFlightTogether() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(48, UNPACKED);
-            Verifier verifier = new Verifier(f.staging.context(), f.store, false);
 
             assertThat(roundTrips(() -> stage(files))).as("staging").isLessThan(12);
             assertThat(f.storage.reads).hasSameSizeAs(files);
             assertThat(f.online(files)).isEqualTo(files);
 
-            assertThat(roundTrips(verifier::verifyAll)).as("verify").isLessThan(12);
-            assertThat(verifier.summary()).startsWith("verified 48 objects").contains("damaged or missing 0");
+            assertThat(roundTrips(() -> assertThat(verify().summary())
+                            .startsWith("verified 48 objects")
+                            .contains("damaged or missing 0")))
+                    .as("verify")
+                    .isLessThan(12);
             assertThat(roundTrips(() -> requireReleased(files, Traffic.UNLIMITED)))
                     .as("release")
                     .isLessThan(12);
@@ -207,17 +213,19 @@ class DistantStoreTest {
             List<Long> files = f.released(6, UNPACKED);
             stage(files);
             damage(files.get(4));
-            Verifier verifier = new Verifier(f.staging.context(), f.store, false);
 
             assertThat(release(files, Traffic.UNLIMITED))
                     .containsOnlyOnce(Releaser.Outcome.REFUSED)
                     .element(4)
                     .isEqualTo(Releaser.Outcome.REFUSED);
-            verifier.verifyAll();
 
-            assertThat(verifier.damaged()).isOne();
+            assertThat(verify().damaged()).isOne();
             assertThat(f.online(files)).containsExactly(files.get(4));
         });
+    }
+
+    private Findings verify() throws Exception {
+        return TestUpkeep.verify(f.staging.context(), f.store, new Verification.Options(false, true, null));
     }
 
     private void damage(long ino) throws Exception {
@@ -257,8 +265,8 @@ class DistantStoreTest {
                     .openNamed(List.of("replica"), known.settings())
                     .toSet(known.settings());
 
-            assertThat(BatchReads.isShared(known, known.all().getFirst())).isTrue();
-            assertThat(BatchReads.isShared(replica, f.store)).isFalse();
+            assertThat(CopyScan.isShared(known, known.all().getFirst())).isTrue();
+            assertThat(CopyScan.isShared(replica, f.store)).isFalse();
         });
     }
 

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.upkeep.Verification;
 
 /** An agent says that programs get errors only while they would. */
 class LostFilesTest {
@@ -31,9 +33,8 @@ class LostFilesTest {
             assertThat(f.log.troubles().of(ArchiveTrouble.LOST)).isEqualTo(inos);
 
             Files.move(away, pack);
-            Verifier verifier = new Verifier(f.staging.context(), f.store, false);
-            verifier.add(inos.getFirst());
-            verifier.finish();
+            TestUpkeep.verify(
+                    f.staging.context(), f.store, new Verification.Options(false, true, null), inos.getFirst());
             f.pause(10);
             requests.round();
             assertThat(f.log.troubles().of(ArchiveTrouble.LOST)).containsExactly(inos.getLast());
@@ -44,7 +45,7 @@ class LostFilesTest {
     void aCopyThatCannotBeMarkedKeepsTheReportUntilItsFileIsRemoved(@TempDir Path directory) throws Exception {
         AgentFixture f = new AgentFixture(directory);
         long ino = f.released(AgentFixture.bytes(1, 5000));
-        Files.delete(TestStores.path(f.store(), f.record(ino).object()));
+        Files.delete(TestStores.path(f.store(), f.record(ino).location()));
         RecallQueue queue = TestContexts.queue(f.staging());
         RequestedRecalls requests = new RequestedRecalls(queue, () -> true);
         f.volume.somebodyReads(ino, 0);

@@ -20,6 +20,7 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.space.SpaceMarks;
+import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Errno;
 import org.scoutfs.format.SpaceOffer;
@@ -40,7 +41,7 @@ class ProgramRecallsTest {
     }
 
     private Path object(long ino) throws IOException {
-        return TestStores.path(f.store(), f.record(ino).object());
+        return TestStores.path(f.store(), f.record(ino).location());
     }
 
     @Test
@@ -271,8 +272,7 @@ class ProgramRecallsTest {
         stored[PART + 1] ^= 1;
         Files.write(object(bad), stored);
         long unarchived = f.volume.create(bytes(3, 10));
-        Verifier verifier = f.verifier(f.store(), List.of(f.store()), false);
-        verifier.verifyAll();
+        Findings verifier = f.verify(f.store(), List.of(f.store()), false);
         assertThat(verifier.damaged()).isEqualTo(1);
         assertThat(verifier.summary())
                 .isEqualTo("verified 1 objects, 5000 bytes; damaged or missing 1; not archived at their present version"

@@ -19,12 +19,15 @@ import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.upkeep.Findings;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 
@@ -137,9 +140,8 @@ class StageLimitsTest {
         f.released(bytes(1, 2 << 20));
         f.released(bytes(2, 100));
         bucket.cold = _ -> bucket.ordered.size() < 2;
-        Verifier verifier = f.verifier(store, List.of(store), false);
-        verifier.verifyAll();
-        verifier.finish();
+        Findings verifier =
+                TestUpkeep.verify(f.context(List.of(store)), store, new Verification.Options(false, true, null));
         assertThat(verifier.summary()).startsWith("verified 2 objects").contains("damaged or missing 0");
     }
 

@@ -14,6 +14,7 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
@@ -46,6 +47,7 @@ class StagedCatalogTest {
             f.volume.sync();
             try (CommittedChanges changes = Objects.requireNonNull(f.volume.changes());
                     CatalogKeeper keeper = new CatalogKeeper(catalog, changes, f.node.host.clock())) {
+                keeper.startIn(new HistoryId(1, 0), null);
                 assertThat(keeper.update()).isNotNull();
                 steps.run(keeper, files);
             }
@@ -105,7 +107,7 @@ class StagedCatalogTest {
     void aCompleteStateHasAllFilesAgain() throws Exception {
         run((keeper, files) -> {
             stage(files);
-            keeper.startAt(Integer.MAX_VALUE);
+            keeper.startIn(new HistoryId(2, 0), null);
 
             assertThat(inState(keeper.update(), files.getFirst()).item().onlineBlocks())
                     .isOne();

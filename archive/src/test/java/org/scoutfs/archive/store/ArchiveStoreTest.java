@@ -58,24 +58,24 @@ class ArchiveStoreTest {
         return new FileVersion(ino, version, 0, holeBytes, Timespec.ZERO);
     }
 
-    private static ObjectName write(ArchiveStore store, long ino, long version, byte[] contents) throws IOException {
+    private static CopyLocation write(ArchiveStore store, long ino, long version, byte[] contents) throws IOException {
         return write(store, 0, ino, version, contents);
     }
 
-    private static ObjectName write(ArchiveStore store, long holeBytes, long ino, long version, byte[] contents)
+    private static CopyLocation write(ArchiveStore store, long holeBytes, long ino, long version, byte[] contents)
             throws IOException {
         try (ObjectWriter writer = store.write(file(ino, version, holeBytes))) {
             for (int at = 0; at < contents.length; at += PART) {
                 writer.addPart(
                         MemorySegment.ofArray(Arrays.copyOfRange(contents, at, Math.min(contents.length, at + PART))));
             }
-            return writer.finish().name();
+            return writer.finish();
         }
     }
 
-    private static byte[] read(ArchiveStore store, ObjectName name) throws IOException {
+    private static byte[] read(ArchiveStore store, CopyLocation name) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        try (StoredObject object = store.open(new CopyLocation(name, null));
+        try (StoredObject object = store.open(name);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
             for (int i = 0; i < object.endPart(); i++) {
@@ -93,21 +93,22 @@ class ArchiveStoreTest {
 
     @Test
     void ofSeveralObjectsOfAVersionTheLatestIsFound() throws IOException {
-        List<ObjectName> names = new ArrayList<>();
+        List<CopyLocation> names = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            names.add(write(open(), 5, 3, new byte[] {(byte) i}));
-            Files.setLastModifiedTime(TestStores.path(open(), names.get(i)), FileTime.fromMillis(1000 + i * 7 % 5));
+            names.add(write(ArchiveStore.open(root, i), 5, 3, new byte[] {(byte) i}));
+            Files.setLastModifiedTime(
+                    TestStores.path(open(), names.get(i)), FileTime.fromMillis(1000L * (1 + i * 7 % 5)));
         }
-        assertThat(open().search(5, 3)).isEqualTo(new CopyLocation(names.get(2), null));
+        assertThat(open().search(5, 3)).isEqualTo(names.get(2));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4096, PART - 1, PART, PART + 1, 2 * PART + 5})
     void givesBackWhatWasWritten(int bytes) throws IOException {
         byte[] contents = random(bytes);
-        ObjectName name = write(open(), -5, 3, contents);
+        CopyLocation name = write(open(), -5, 3, contents);
         assertThat(read(open(), name)).isEqualTo(contents);
-        assertThat(open().search(-5, 3)).isEqualTo(new CopyLocation(name, null));
+        assertThat(open().search(-5, 3)).isEqualTo(name);
         assertThat(open().search(-5, 4)).isNull();
         assertThat(open().search(5000, 3)).isNull();
         assertThat(Arrays.copyOf(Files.readAllBytes(TestStores.path(open(), name)), bytes))
@@ -118,7 +119,7 @@ class ArchiveStoreTest {
     @Test
     void zerosTakeNoRoom() throws IOException {
         ArchiveStore store = open();
-        ObjectName name = write(store, 1, 1, new byte[3 * PART]);
+        CopyLocation name = write(store, 1, 1, new byte[3 * PART]);
         assertThat((long) Files.getAttribute(TestStores.path(store, name), "unix:size"))
                 .isGreaterThan(3L * PART);
         assertThat(read(store, name)).isEqualTo(new byte[3 * PART]);
@@ -128,7 +129,7 @@ class ArchiveStoreTest {
     void seesEveryChangedByteInItsPart() throws IOException {
         byte[] contents = random(PART + 100);
         ArchiveStore store = open();
-        ObjectName name = write(store, 1, 1, contents);
+        CopyLocation name = write(store, 1, 1, contents);
         byte[] stored = Files.readAllBytes(TestStores.path(store, name));
         Random random = new Random(Seeds.next("ArchiveStoreTest"));
         for (int i = 0; i < 40; i++) {
@@ -150,11 +151,11 @@ class ArchiveStoreTest {
     @Test
     void oneDamagedPartDoesNotSpoilTheOther() throws IOException {
         ArchiveStore store = open();
-        ObjectName name = write(store, 1, 1, random(2 * PART));
+        CopyLocation name = write(store, 1, 1, random(2 * PART));
         byte[] stored = Files.readAllBytes(TestStores.path(store, name));
         stored[3] ^= 1;
         Files.write(TestStores.path(store, name), stored);
-        try (StoredObject object = store.open(new CopyLocation(name, null));
+        try (StoredObject object = store.open(name);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(PART);
             assertThatThrownBy(() -> object.readPart(0, buffer)).hasMessageContaining("bytes 0 to 4194303");
@@ -166,31 +167,31 @@ class ArchiveStoreTest {
     @ValueSource(ints = {0, 10, 100, 4096, 5000})
     void aCutObjectIsDamaged(int length) throws IOException {
         ArchiveStore store = open();
-        ObjectName name = write(store, 1, 1, random(5000));
+        CopyLocation name = write(store, 1, 1, random(5000));
         Files.write(
                 TestStores.path(store, name), Arrays.copyOf(Files.readAllBytes(TestStores.path(store, name)), length));
-        assertThatThrownBy(() -> store.open(new CopyLocation(name, null))).isInstanceOf(DamagedObjectException.class);
+        assertThatThrownBy(() -> store.open(name)).isInstanceOf(DamagedObjectException.class);
     }
 
     @Test
     void anObjectOfAnotherNameIsDamaged() throws IOException {
         ArchiveStore store = open();
-        ObjectName one = write(store, 1, 1, random(10));
-        ObjectName other = write(store, 2, 1, new byte[] {1});
+        CopyLocation one = write(store, 1, 1, random(10));
+        CopyLocation other = write(store, 2, 1, new byte[] {1});
         Files.copy(TestStores.path(store, other), dir.resolve("copy"));
         Files.move(dir.resolve("copy"), TestStores.path(store, one), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-        assertThatThrownBy(() -> store.open(new CopyLocation(one, null))).isInstanceOf(DamagedObjectException.class);
+        assertThatThrownBy(() -> store.open(one)).isInstanceOf(DamagedObjectException.class);
     }
 
     @Test
     void aMissingObjectIsDamageButAMissingStoreIsNot() throws IOException {
         ArchiveStore store = open();
-        ObjectName name = new ObjectName(1, 1, "0".repeat(64));
-        assertThatThrownBy(() -> store.open(new CopyLocation(name, null)))
+        CopyLocation name = new CopyLocation(new ObjectName(1, 1, "0".repeat(64)), null);
+        assertThatThrownBy(() -> store.open(name))
                 .isInstanceOf(DamagedObjectException.class)
                 .hasMessageContaining("is missing");
         Files.delete(root.resolve("store"));
-        assertThatThrownBy(() -> store.open(new CopyLocation(name, null)))
+        assertThatThrownBy(() -> store.open(name))
                 .isNotInstanceOf(DamagedObjectException.class)
                 .hasMessageContaining("not mounted");
         assertThatThrownBy(() -> store.search(1, 1)).hasMessageContaining("not mounted");
@@ -295,7 +296,7 @@ class ArchiveStoreTest {
         assertThat(Digests.ofZeros()).isEqualTo(Digests.of(MemorySegment.ofArray(new byte[PART])));
     }
 
-    private static final long HUGE = FileLayout.SPARSE_FROM_BYTES;
+    private static final long HUGE = 256L << 30;
 
     /** Contents with holes at the beginning, in the middle and at the end. */
     private static byte[] withHoles(int end) {
@@ -310,11 +311,11 @@ class ArchiveStoreTest {
     void anObjectWithoutItsHolesGivesThemBack(int end) throws IOException {
         ArchiveStore store = open();
         byte[] contents = withHoles(end);
-        ObjectName name = write(store, HUGE, 1, 1, contents);
+        CopyLocation name = write(store, HUGE, 1, 1, contents);
         assertThat(Files.size(TestStores.path(store, name))).isLessThan(2 * PART + 1000);
         assertThat(read(store, name)).isEqualTo(contents);
         assertThat(read(open(), name)).isEqualTo(contents);
-        try (StoredObject object = store.open(new CopyLocation(name, null))) {
+        try (StoredObject object = store.open(name)) {
             assertThat(object.nextStored(0)).isEqualTo(1);
             assertThat(object.nextStored(2)).isEqualTo(3);
             assertThat(object.nextStored(4)).isEqualTo(object.endPart());
@@ -326,7 +327,7 @@ class ArchiveStoreTest {
     @Test
     void seesEveryChangedByteOfAnObjectWithoutItsHoles() throws IOException {
         ArchiveStore store = open();
-        ObjectName name = write(store, HUGE, 1, 1, withHoles(0));
+        CopyLocation name = write(store, HUGE, 1, 1, withHoles(0));
         byte[] stored = Files.readAllBytes(TestStores.path(store, name));
         Random random = new Random(Seeds.next("ArchiveStoreTest"));
         for (int i = 0; i < 40; i++) {
@@ -340,7 +341,7 @@ class ArchiveStoreTest {
         }
         for (int length : new int[] {0, 41, 48, 2 * PART, stored.length - 1}) {
             Files.write(TestStores.path(store, name), Arrays.copyOf(stored, length));
-            assertThatThrownBy(() -> store.open(new CopyLocation(name, null)))
+            assertThatThrownBy(() -> store.open(name))
                     .as("length %d", length)
                     .isInstanceOf(DamagedObjectException.class);
         }
@@ -351,14 +352,14 @@ class ArchiveStoreTest {
     void theLargestHoleTakesNoRoomAndNoTime() throws IOException {
         ArchiveStore store = open();
         long size = Long.MAX_VALUE;
-        ObjectName name;
+        CopyLocation name;
         try (ObjectWriter writer = store.write(file(1, 1, size))) {
             writer.addHole(size / PART * PART);
             writer.addPart(MemorySegment.ofArray(new byte[] {7}));
-            name = writer.finish().name();
+            name = writer.finish();
         }
         assertThat(Files.size(TestStores.path(store, name))).isLessThan(200);
-        try (StoredObject object = store.open(new CopyLocation(name, null));
+        try (StoredObject object = store.open(name);
                 Arena arena = Arena.ofConfined()) {
             assertThat(object.nextStored(0)).isEqualTo(size / PART);
             MemorySegment last = object.readPart(size / PART, arena.allocate(PART));
@@ -370,10 +371,10 @@ class ArchiveStoreTest {
     void theFirstObjectRaisesTheVersionAndTheStoreKeepsItsLayout() throws IOException {
         ArchiveStore running = open();
         assertThat(root.resolve("store")).hasContent("scoutfs-archive 1 id=0000000000000007 fsid=0000000000000009");
-        ObjectName full = write(open(), HUGE - 1, 1, 1, withHoles(0));
+        CopyLocation full = write(open(), HUGE - 1, 1, 1, withHoles(0));
         assertThat(root.resolve("store"))
-                .hasContent("scoutfs-archive 8 id=0000000000000007 fsid=0000000000000009 packs=no layout=files");
-        ObjectName sparse = write(open(), HUGE, 1, 2, withHoles(0));
+                .hasContent("scoutfs-archive 9 id=0000000000000007 fsid=0000000000000009 packs=no layout=files");
+        CopyLocation sparse = write(open(), HUGE, 1, 2, withHoles(0));
         running.checkPresent();
         assertThat(read(running, full)).hasSize(5 * PART);
         assertThat(read(running, sparse)).hasSize(5 * PART);
@@ -393,7 +394,7 @@ class ArchiveStoreTest {
         String key = "age1" + "q".repeat(58);
         StoreHeader raised = StoreHeader.parse(line.formatted(version, before.replace("K", key)), "header")
                 .raised();
-        assertThat(raised.text()).isEqualTo(line.formatted(8, after.replace("K", key)));
+        assertThat(raised.text()).isEqualTo(line.formatted(9, after.replace("K", key)));
         assertThat(StoreHeader.parse(raised.text(), "header")).isEqualTo(raised);
     }
 
@@ -433,11 +434,13 @@ class ArchiveStoreTest {
                                 Path.of(object.name()).getFileName().toString())));
         assertThat(names).hasSize(3);
         for (ObjectName name : names) {
-            assertThat(read(store, name)).as("%s", name).isEqualTo(expected.get(name.ino()));
-            assertThat(store.search(name.ino(), name.version())).isEqualTo(new CopyLocation(name, null));
+            assertThat(read(store, new CopyLocation(name, null))).as("%s", name).isEqualTo(expected.get(name.ino()));
+            assertThat(store.search(name.ino(), name.version()))
+                    .extracting(CopyLocation::name)
+                    .isEqualTo(name);
         }
         // the same contents are the same object as ever
-        assertThat(write(store, 1025, 3, holes)).isIn(names);
+        assertThat(write(store, 1025, 3, holes).name()).isIn(names);
     }
 
     private static void unzip(String resource, Path to) throws IOException {
@@ -465,7 +468,7 @@ class ArchiveStoreTest {
 
     @Test
     void aStoreOfALaterVersionIsRefused() throws IOException {
-        Files.writeString(root.resolve("store"), "scoutfs-archive 9 anything\n");
-        assertThatThrownBy(this::open).hasMessageContaining("it is of version 9, use a newer scoutfs");
+        Files.writeString(root.resolve("store"), "scoutfs-archive 10 anything\n");
+        assertThatThrownBy(this::open).hasMessageContaining("it is of version 10, use a newer scoutfs");
     }
 }

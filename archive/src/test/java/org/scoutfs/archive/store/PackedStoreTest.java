@@ -166,7 +166,7 @@ class PackedStoreTest {
     @Test
     void aNewStoreHasThePresentVersion() throws IOException {
         assertThat(dir.resolve("store/store"))
-                .hasContent("scoutfs-archive 8 id=0000000000000007 fsid=0000000000000009 layout=objects");
+                .hasContent("scoutfs-archive 9 id=0000000000000007 fsid=0000000000000009 layout=objects");
     }
 
     @Test

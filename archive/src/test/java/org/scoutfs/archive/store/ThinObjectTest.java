@@ -160,21 +160,4 @@ class ThinObjectTest {
         assertThat(Long.parseLong(new String(du.getInputStream().readAllBytes(), UTF_8).split("\t", -1)[0]))
                 .isLessThan(1024);
     }
-
-    @Test
-    void aRewriteLeavesOtherContentsThatHaveGotTheName() throws IOException {
-        byte[] lost = bytes(1, 5000);
-        byte[] later = bytes(2, 5000);
-        CopyLocation location = write(store, lost, 0);
-        CopyLocation twin = write(store, lost, 0);
-        Files.delete(TestStores.path(store, location));
-        // Large uploads into buckets use a free name again.
-        CopyLocation written = write(store, later, 0);
-        Files.move(TestStores.path(store, written), TestStores.path(store, location));
-        CopyLocation other = new CopyLocation(written.name(), location.in());
-        try (StoredObject source = store.open(twin)) {
-            assertThat(store.rewrite(location, source)).isFalse();
-        }
-        assertThat(has(store, other, later)).isTrue();
-    }
 }

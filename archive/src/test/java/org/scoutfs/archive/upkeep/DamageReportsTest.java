@@ -1,6 +1,7 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.AgentFixture.PART;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,16 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.files.FileStatus;
-import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.stage.BulkStage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.VerifyState;
 
 /** Marks and notes of damage begin when a copy is found damaged, and end when it is found sound. */
 @SuppressWarnings("NullAway.Init")
@@ -62,21 +61,8 @@ class DamageReportsTest {
         Files.write(object, bytes);
     }
 
-    private Verifier verify(ArchiveStore store, long ino, boolean repair) throws Exception {
-        Verifier verifier = f.verifier(store, repair);
-        verifier.add(ino);
-        verifier.finish();
-        return verifier;
-    }
-
-    private ArchiveContext context() {
-        return TestContexts.of(f.volume, f.stores(), f.node.host, f.log);
-    }
-
     private boolean runDaily() throws Exception {
-        return new ScheduledVerification(
-                        context(), f.packed, new ScheduledVerification.Options(1L << 40, 0, null, false, false))
-                .run();
+        return f.verify(1L << 40, false).damaged() == 0;
     }
 
     @ParameterizedTest
@@ -86,12 +72,12 @@ class DamageReportsTest {
             long ino = released(size);
             for (boolean daily : List.of(false, true)) {
                 flip(f.packed, ino, 100);
-                assertThat(verify(f.packed, ino, false).mayRepairHelp()).isTrue();
+                assertThat(f.verify(f.packed, false, ino).mayRepairHelp()).isTrue();
                 assertThat(FileStatus.seenByUser(f.facts(ino)).hasDamagedCopy()).isTrue();
                 flip(f.packed, ino, 100);
                 f.packed.damage().remove(ino);
 
-                assertThat(daily ? runDaily() : verify(f.packed, ino, false).damaged() == 0)
+                assertThat(daily ? runDaily() : f.verify(f.packed, false, ino).damaged() == 0)
                         .isTrue();
 
                 assertThat(DamagedCopies.hasMark(f.facts(ino), f.packed)).isFalse();
@@ -128,8 +114,8 @@ class DamageReportsTest {
             flip(f.packed, ino, PART / 2);
             flip(f.plain, ino, PART + PART / 2);
             for (ArchiveStore store : f.stores()) {
-                assertThat(verify(store, ino, true).summary()).contains("missing 0", "made anew 1");
-                assertThat(verify(store, ino, false).damaged()).isZero();
+                assertThat(f.verify(store, true, ino).summary()).contains("missing 0", "made anew 1");
+                assertThat(f.verify(store, false, ino).damaged()).isZero();
             }
         });
     }
@@ -146,7 +132,7 @@ class DamageReportsTest {
             flip(f.packed, ino, 100);
             // After its first answer, the damaged store is no longer the fastest.
             f.storage.delay = _ -> f.clock.sleep(TimeUnit.MILLISECONDS.toNanos(500));
-            try (BulkStage stage = new BulkStage(context(), false)) {
+            try (BulkStage stage = new BulkStage(f.context(), false)) {
                 stage.addAll();
                 assertThat(stage.finish()).isZero();
             }
@@ -161,11 +147,11 @@ class DamageReportsTest {
         f.cluster.run(() -> {
             long ino = f.create(bytes(1, LARGE));
             f.archive(f.packed);
-            f.publish(f.packed);
+            f.publish();
             String first = f.record(ino, f.packed).location().object();
             f.write(ino, 0, new byte[1]);
             f.archive(f.packed);
-            f.publish(f.packed);
+            f.publish();
             f.packed
                     .damage()
                     .add(new DamageNotes.Note(
@@ -183,29 +169,42 @@ class DamageReportsTest {
     }
 
     @Test
-    @Tag("slow")
-    void aKilledRepairOfManyFilesLeavesANoteUntilAllWasVerified() throws Exception {
+    void aRepairThatFailsLeavesItsNotesAndEndsItsRound() throws Exception {
         f.cluster.run(() -> {
-            Verifier killed = f.verifier(f.packed, true);
-            long last = 0;
-            for (int i = 0; i <= DamageNotes.MAX_NOTES / 2; i++) {
-                last = f.create(bytes(i, 10));
-                killed.add(last);
-            }
-            f.archive(f.packed);
-            Path pack = TestStores.path(f.packed, f.record(last, f.packed).location());
-            Files.write(pack, new byte[(int) Files.size(pack)]);
-            killed.verifyAdded();
+            long ino = released(SMALL);
+            flip(f.packed, ino, 100);
+            f.storage.maxBytes = 0;
 
-            assertThat(runDaily()).isTrue();
-            assertThat(f.packed.damage().inos()).containsExactly(DamageNotes.UNCHECKED);
-            assertThat(Objects.requireNonNull(f.packed.damage().get(DamageNotes.UNCHECKED))
-                            .text())
-                    .contains("earlier states");
-            Verifier all = f.verifier(f.packed, false);
-            all.verifyAll();
-            all.finish();
+            assertThatThrownBy(() -> f.verify(f.packed, true)).hasMessageContaining("No space left");
+            assertThat(f.packed.damage().inos()).containsExactly(ino);
+            assertThat(f.saved().complete())
+                    .as("the rounds go on")
+                    .extracting(VerifyState.Round::damaged)
+                    .isEqualTo(1L);
+
+            f.storage.maxBytes = Long.MAX_VALUE;
+            assertThat(f.verify(f.packed, true).damaged()).isZero();
             assertThat(f.packed.damage().inos()).isEmpty();
+        });
+    }
+
+    @Test
+    void aSoundCopyLosesItsMarkAlthoughAnEarlierOneIsLost() throws Exception {
+        f.cluster.run(() -> {
+            long ino = f.create(bytes(1, LARGE));
+            f.archive(f.packed);
+            f.publish();
+            flip(f.packed, ino, 100);
+            f.write(ino, 0, new byte[1]);
+            f.archive(f.packed);
+            flip(f.packed, ino, 100);
+            assertThat(f.verify(f.packed, false).damaged()).isEqualTo(2);
+
+            flip(f.packed, ino, 100);
+
+            assertThat(f.verify(f.packed, false).damaged()).isOne();
+            assertThat(DamagedCopies.hasMark(f.facts(ino), f.packed)).isFalse();
+            assertThat(f.packed.damage().inos()).containsExactly(ino);
         });
     }
 }

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.bytes;
@@ -29,9 +29,7 @@ class ThinFilesTest {
                 assertThat(Files.size(TestStores.path(
                                 f.packed, f.record(ino, f.packed).location())))
                         .isLessThan(10_000);
-                Verifier verifier = f.verifier(f.packed, false);
-                verifier.verify(ino);
-                assertThat(verifier.counts().copies()).isOne();
+                assertThat(f.verify(f.packed, false, ino).counts().copies()).isOne();
             });
         }
     }

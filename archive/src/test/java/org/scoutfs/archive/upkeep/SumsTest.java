@@ -1,9 +1,9 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.AgentFixture.PART;
 import static org.scoutfs.archive.AgentFixture.bytes;
-import static org.scoutfs.archive.verify.FixityFixture.sha256;
+import static org.scoutfs.archive.upkeep.FixityFixture.sha256;
 import static org.scoutfs.bulk.FileFacts.GIVEN_SUM;
 
 import java.lang.foreign.MemorySegment;
@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,10 +66,8 @@ class SumsTest {
         ArchiveRecord record = f.record(ino, store);
         f.set(ino, store.recordName(), record.withSums("", "").text());
         Files.delete(TestStores.path(store, record.location()));
-        Verifier verifier = f.verifier(store, true);
-        verifier.verify(ino);
-        verifier.finish();
-        assertThat(verifier.summary()).contains("made anew 1");
+        assertThat(f.verify(store, true, ino).summary()).contains("made anew 1");
+        assertThat(f.verify(store, false, ino).damaged()).isZero();
     }
 
     @Test
@@ -125,6 +124,22 @@ class SumsTest {
     }
 
     @Test
+    void theInterimCopyOfAFileWithAWrongSumIsVerifiedToo() throws Exception {
+        f.cluster.run(() -> {
+            long ino = f.create(bytes(1, 10));
+            f.archive(f.packed);
+            f.write(ino, 0, bytes(2, 10));
+            f.set(ino, GIVEN_SUM, WRONG);
+            assertThat(f.archive(f.packed)).isOne();
+            ArchiveRecord interim = ArchiveRecord.parse(f.facts(ino).attribute(ArchiveRecord.interimName(f.packed)));
+            Files.delete(
+                    TestStores.path(f.packed, Objects.requireNonNull(interim).location()));
+
+            assertThat(f.verify(f.packed, false).damaged()).isOne();
+        });
+    }
+
+    @Test
     void theMarkGoesWithTheSumOrWithTheContents() throws Exception {
         f.cluster.run(() -> {
             List<Long> inos = List.of(f.create(bytes(1, 10)), f.create(bytes(2, 10)));
@@ -168,10 +183,7 @@ class SumsTest {
             ArchiveRecord record = f.record(ino, f.packed).withSums(WRONG, "");
             f.set(ino, f.packed.recordName(), record.text());
             Files.delete(TestStores.path(f.packed, record.location()));
-            Verifier verifier = f.verifier(f.packed, true);
-            verifier.verify(ino);
-            verifier.finish();
-            assertThat(verifier.damaged()).isOne();
+            assertThat(f.verify(f.packed, true, ino).damaged()).isOne();
             assertThat(f.record(ino, f.packed)).isEqualTo(record);
         });
     }
@@ -207,15 +219,13 @@ class SumsTest {
             decay(ino, 10);
             f.archive(f.packed);
             f.set(ino, f.plain.recordName(), first);
-            Verifier verifier = f.verifier(f.packed, false);
-            verifier.add(ino);
-            verifier.finish();
+            Findings verifier = f.verify(f.packed, false, ino);
             assertThat(verifier.damaged()).isOne();
             assertThat(verifier.summary()).contains("different from their first copy 1");
             assertThat(f.packed.damage().inos()).containsExactly(ino);
 
             f.set(ino, f.plain.recordName(), null);
-            f.verifier(f.packed, false).checkOtherNotes();
+            f.verify(1, false);
             assertThat(f.packed.damage().inos()).isEmpty();
         });
     }

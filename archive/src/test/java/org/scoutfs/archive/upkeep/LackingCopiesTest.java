@@ -1,4 +1,4 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.rules.StoredRules;
-import org.scoutfs.archive.upkeep.LackingCopies;
 
 class LackingCopiesTest {
     @Test

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.bulk.FileFacts.GIVEN_SUM;

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.retire;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
-import org.scoutfs.archive.catalog.StateObjects;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.Catalogs;
@@ -42,13 +43,15 @@ import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.restore.RestorePlan;
 import org.scoutfs.archive.restore.StoredBytes;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.upkeep.LostVersions;
-import org.scoutfs.archive.upkeep.Prune;
-import org.scoutfs.archive.upkeep.Retirement;
-import org.scoutfs.archive.upkeep.RetirementProgress;
+import org.scoutfs.archive.store.Table;
+import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.Vfs;
 
 /** A store is retired beside a running agent, and is then taken away. */
@@ -96,21 +99,14 @@ class RetirementTest {
     }
 
     private void prune(long id, long keepSeconds) throws Exception {
-        try (Stream<Path> all = Files.walk(f.path(id))) {
-            for (Path path : all.toList()) {
-                Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
-            }
-        }
-        assertThat(new Prune(v.volume, f.store(id), v.host(), v.log, new PruneOptions(0, keepSeconds, false))
-                        .run()
-                        .problems())
-                .isZero();
+        f.keepPast(keepSeconds);
+        f.prune(id);
     }
 
     private long objects(long id) throws IOException {
-        try (Stream<Path> all = Files.walk(f.path(id).resolve("objects"))) {
-            return all.filter(Files::isRegularFile).count();
-        }
+        List<ObjectStorage.Info> all = new ArrayList<>();
+        new DirectoryStorage(f.path(id), 1).forEach(LargeName.PREFIX, all::add);
+        return all.size();
     }
 
     @Test
@@ -168,7 +164,7 @@ class RetirementTest {
             v.pause(2);
             prune(C, 0);
             assertThat(objects(C)).isOne();
-            assertThat(Inheritance.in(f.store(C))).isEmpty();
+
             f.start();
             v.read(excluded);
             v.read(plain);
@@ -176,21 +172,21 @@ class RetirementTest {
     }
 
     @Test
-    void whatWasCopiedIsSavedBeforeAGroupOfLargeFilesIsComplete() throws Exception {
+    void whatAKilledRunHasCopiedIsNotCopiedAgain() throws Exception {
         f.run(() -> {
             f.add(A, B);
             v.setRules("[[rule]];stores = ['tape']");
             f.start();
             for (int i = 0; i < 5; i++) {
-                v.awaitCopies(v.create("/f" + i, 4 << 20), A);
+                v.awaitCopies(v.create("/f" + i, 2 << 20), A);
             }
             v.stop();
+            f.failing = request -> request.startsWith(B + " create objects/") && objects(B) == 3;
+            assertThatThrownBy(() -> retire(A, B)).isInstanceOf(IOException.class);
+            f.failing = _ -> false;
 
-            long saves = f.count(
-                    B + " put retired/\\w+/places/.*",
-                    () -> assertThat(retire(A, B).copies()).isEqualTo(5));
-
-            assertThat(saves).as("%s", f.requests).isEqualTo(2);
+            assertThat(retire(A, B).copies()).isEqualTo(2);
+            assertThat(objects(B)).isEqualTo(5);
         });
     }
 
@@ -265,33 +261,33 @@ class RetirementTest {
     }
 
     @Test
-    void aCopyThatOnlyTheHeirsStatesNameMayBeMissingButNotDamaged() throws Exception {
+    void aCopyThatOnlyAStateNamesMayBeNeitherMissingNorDamaged() throws Exception {
         f.run(() -> {
             f.add(A, B);
             v.setRules("[[rule]];stores = ['tape']");
             f.start();
             long file = v.create("/removed", 2 << 20);
             v.awaitCopies(file, A);
-            Path object = f.path(A)
-                    .resolve(ArchiveRecord.of(v.facts(file), f.store(A))
-                            .location()
-                            .object());
+            Path object = object(A, file);
             f.awaitState(B);
             v.stop();
-            v.vfs.unlink(CALLER, Vfs.ROOT_INO, RuledVolume.name("/removed"));
-            v.vfs.forget(file, 1);
-            try (Stream<Path> states = Files.list(f.path(A).resolve("catalog/states"))) {
-                for (Path state : states.toList()) {
-                    Files.delete(state);
-                }
-            }
-            new Catalog(f.store(A).storage()).expected().clear();
+            remove("/removed", file);
             Files.write(object, new byte[(int) Files.size(object)]);
 
             assertThat(retire(A, B).failed()).isOne();
             Files.delete(object);
-            assertThat(retire(A, B).failed()).isZero();
+            assertThat(retire(A, B).failed()).isOne();
         });
+    }
+
+    private Path object(long store, long ino) throws Exception {
+        ArchiveStore open = f.store(store);
+        return TestStores.path(open, ArchiveRecord.of(v.facts(ino), open).location());
+    }
+
+    private void remove(String path, long ino) throws FsException {
+        v.vfs.unlink(CALLER, Vfs.ROOT_INO, RuledVolume.name(path));
+        v.vfs.forget(ino, 1);
     }
 
     @Test
@@ -307,35 +303,26 @@ class RetirementTest {
             f.add(StoresFixture.C);
 
             for (long lacking : List.of(A, StoresFixture.C)) {
-                Verifier verifier = new Verifier(f.context(), f.store(lacking), false);
-                verifier.verify(file);
-                assertThat(verifier.summary()).contains("missing 0; not archived at their present version 1");
+                assertThat(f.verify(lacking, false, file).summary())
+                        .contains("missing 0; not archived at their present version 1");
             }
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aStoreIsNotRetiredWhileTheStatesOfAnotherCannotBeRead(boolean hangs) throws Exception {
+    @Test
+    void aStoreIsNotRetiredWhileAnotherHangs() throws Exception {
         f.run(() -> {
             f.add(A, B, C);
             f.start();
             v.awaitCopies(v.create("/file", 100), A, B, C);
             f.awaitState(C);
             v.stop();
-            Path segments = f.path(C).resolve("catalog/segments");
-            if (hangs) {
-                f.hanging.add(C);
-            } else {
-                Files.move(segments, segments.resolveSibling("aside"));
-            }
+            f.hanging.add(C);
 
             assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("is not retired yet");
             assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
 
-            if (!f.hanging.remove(C)) {
-                Files.move(segments.resolveSibling("aside"), segments);
-            }
+            f.hanging.remove(C);
             v.pause(2);
             assertThat(retire(A, B).failed()).isZero();
         });
@@ -345,11 +332,12 @@ class RetirementTest {
     @ValueSource(booleans = {true, false})
     void aStoreIsNotRetiredWhileItsStatesAreLeftOutAndTheHeirKeepsNoDamage(boolean missing) throws Exception {
         f.run(() -> {
-            f.add(A, B);
+            f.add(A);
             f.start();
-            v.awaitCopies(v.create("/file", 100), A, B);
+            v.awaitCopies(v.create("/file", 100), A);
             f.awaitState(A);
             v.stop();
+            f.add(B);
             Map<Path, byte[]> segments = new HashMap<>();
             try (Stream<Path> all = Files.list(f.path(A).resolve("catalog/segments"))) {
                 for (Path segment : all.toList()) {
@@ -363,8 +351,7 @@ class RetirementTest {
 
             assertThat(retire(A, B).failed()).isPositive();
             assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
-            assertThat(new Catalog(new Inheritance(f.store(B), A).storage()).verify(_ -> {}))
-                    .isEmpty();
+            assertThat(new Catalog(f.store(B).storage()).verify(_ -> {})).isEmpty();
 
             for (Map.Entry<Path, byte[]> segment : segments.entrySet()) {
                 Files.write(segment.getKey(), segment.getValue());
@@ -415,10 +402,10 @@ class RetirementTest {
             v.awaitCopies(v.create("/new", 100), A, B);
             f.awaitState(A);
             v.stop();
-            Catalog catalog = new Catalog(f.store(A).storage());
-            StateObjects.delete(
-                    f.store(A).storage(),
-                    catalog.allStates().subList(0, catalog.allStates().size() - 1));
+            v.pause(2);
+            prune(A, 0);
+            prune(B, 0);
+            assertThat(new Catalog(f.store(A).storage()).allStates()).hasSize(1);
 
             assertThat(retire(A, B).failed()).isZero();
             assertThat(ArchiveSettings.read(v.volume).hasFewerStores()).isFalse();
@@ -442,12 +429,12 @@ class RetirementTest {
             v.stop();
             f.set(A, KnownStore.State.LOST);
 
-            assertThat(LostVersions.of(A, f.context().stores(), v.log).count()).isOne();
+            assertThat(LostVersions.describe(A, f.context())).contains("name 1 archived version ");
 
-            ObjectStorage past = new Inheritance(f.store(B), C).storage();
+            ObjectStorage past = f.store(B).storage();
             List<String> states = new ArrayList<>();
-            past.forEach("catalog/states/", state -> states.add(state.name()));
-            past.put(states.getLast(), new byte[1]);
+            past.forEach(CatalogState.FOLDER, state -> states.add(state.name()));
+            past.put(states.getFirst(), new byte[1]);
             assertThat(damaged(B, false)).isOne();
             assertThat(f.store(B).damage().inos()).contains(DamageNotes.LOST_STATES);
         });
@@ -467,33 +454,6 @@ class RetirementTest {
             retireAfterAState();
             Handover.giveBack(f.store(A), v.volume);
             assertThat(History.whyBroken(v.volume, f.store(A))).isNull();
-        });
-    }
-
-    @Test
-    void theLostHistoryOfAnInheritedPastIsDamage() throws Exception {
-        f.run(() -> {
-            retireAfterAState();
-            ObjectStorage inherited = new Inheritance(f.store(B), A).storage();
-            inherited.put(StoreHistory.NAME, new byte[0]);
-            assertThat(damaged(B, false)).isOne();
-            inherited.delete(List.of(StoreHistory.NAME));
-            assertThat(damaged(B, false)).isOne();
-            assertThat(f.store(B).damage().inos()).containsExactly(DamageNotes.LOST_STATES);
-
-            List<String> segments = new ArrayList<>();
-            inherited.forEach("catalog/segments/", segment -> segments.add(segment.name()));
-            byte[] whole = inherited.get(segments.getLast());
-            inherited.put(segments.getLast(), new byte[whole.length]);
-            assertThat(damaged(B, false)).isGreaterThan(1);
-            assertThat(f.store(B).damage().get(DamageNotes.LOST_STATES))
-                    .asString()
-                    .contains("'undelete' does not find", "cannot be read");
-            inherited.put(segments.getLast(), whole);
-
-            assertThat(damaged(B, true)).isZero();
-            assertThat(History.isStillCurrent(v.volume, A, inherited)).isTrue();
-            assertThat(f.store(B).damage().inos()).isEmpty();
         });
     }
 
@@ -524,7 +484,7 @@ class RetirementTest {
 
     @ParameterizedTest
     @CsvSource({B + ",false", B + ",true", C + ",false", C + ",true"})
-    void anInheritedPastOutlivesItsListAndARepairRebuildsThat(long heir, boolean emptied) throws Exception {
+    void anInheritedPastOutlivesItsTableAndARepairRebuildsThat(long heir, boolean emptied) throws Exception {
         f.run(() -> {
             f.add(A);
             f.start();
@@ -538,7 +498,7 @@ class RetirementTest {
             assertThat(retire(A, heir).failed()).isZero();
             f.switchOff(A);
             v.stop();
-            try (Stream<Path> lists = Files.list(f.path(heir).resolve("retired/%016x/places".formatted(A)))) {
+            try (Stream<Path> lists = Files.list(f.path(heir).resolve(Table.FOLDER))) {
                 for (Path list : lists.toList()) {
                     Files.delete(list);
                     if (emptied) {
@@ -546,10 +506,12 @@ class RetirementTest {
                     }
                 }
             }
-            prune(heir, 86_400);
-            assertThat(v.lines.toString()).contains("kept 2 objects that earlier states may need");
-            assertThat(damaged(heir, false)).isEqualTo(2);
-            assertThat(f.store(heir).damage().inos()).containsExactly(DamageNotes.LOST_LISTS);
+            assertThat(damaged(heir, false))
+                    .isEqualTo(emptied ? 2 + f.store(heir).table().segments().size() : 2);
+            assertThat(f.store(heir).damage().inos()).containsExactlyInAnyOrderElementsOf(deleted.keySet());
+            if (emptied) {
+                prune(heir, 86_400);
+            }
             assertThat(damaged(heir, true)).as("%s", v.lines).isZero();
             assertThat(f.store(heir).damage().inos()).isEmpty();
             for (Map.Entry<Long, Integer> file : deleted.entrySet()) {
@@ -559,15 +521,11 @@ class RetirementTest {
     }
 
     private long damaged(long store, boolean repair) throws Exception {
-        ArchiveContext context = f.context();
-        Verifier verifier = new Verifier(context, context.stores().store(store), repair);
-        verifier.verifyAll();
-        verifier.finish();
-        return verifier.damaged();
+        return f.verify(store, repair).damaged();
     }
 
     @Test
-    void whatTheAgentCopiesAfterTheInventoryIsNotCopiedAgain() throws Exception {
+    void whatTheAgentCopiesDuringTheRetirementIsNotCopiedAgain() throws Exception {
         f.run(() -> {
             f.add(A);
             f.start();
@@ -575,20 +533,107 @@ class RetirementTest {
             for (long ino : inos) {
                 v.awaitCopies(ino, A);
             }
-            try (Inventory needed = new Inventory(Inventory.BY_VERSION)) {
-                new NeedReader(new Resolver(f.store(A)), v.host().clock(), needed::add).readFiles(f.context());
-                f.add(B);
-                for (long ino : inos) {
-                    v.awaitCopies(ino, A, B);
+            v.stop();
+            f.add(B);
+            f.failing = request -> {
+                if (request.startsWith(B + " put upkeep/heir")) {
+                    f.start();
+                    for (long ino : inos) {
+                        v.awaitCopies(ino, A, B);
+                    }
                 }
-                ArchiveContext context = f.context();
-                Inheritance inheritance = new Inheritance(context.stores().store(B), A);
-                InheritedCopies copies = new InheritedCopies(
-                        context, context.stores().store(A), inheritance, new RetirementProgress(context, A));
-                copies.pass(needed);
-                assertThat(copies.copied()).isZero();
-                assertThat(inheritance.list(Inheritance.group(inos.getFirst()))).hasSize(2);
-            }
+                return false;
+            };
+
+            assertThat(retire(A, B))
+                    .extracting(Retirement.Result::copies, Retirement.Result::failed)
+                    .containsExactly(0L, 0L);
+        });
+    }
+
+    /** The heir has a row for a copy that prune has moved, and that row says nothing about its bytes. */
+    @Test
+    void aMovedCopyThatHasRottedInTheHeirIsMadeAnew() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            long dead = v.create("/dead", 5000);
+            long file = v.create("/file", 100);
+            f.start();
+            v.awaitCopies(file, A, B);
+            f.release(file);
+            remove("/dead", dead);
+            f.awaitState(B);
+            v.stop();
+            prune(B, 0);
+            CopyLocation moved = f.store(B)
+                    .table()
+                    .find(ArchiveRecord.of(v.facts(file), f.store(B)).object(), v.clock());
+            Path pack = TestStores.path(f.store(B), moved);
+            byte[] bytes = Files.readAllBytes(pack);
+            bytes[(int) moved.in().offset()] ^= 1;
+            Files.write(pack, bytes);
+
+            assertThat(retire(A, B).copies()).isOne();
+            f.switchOff(A);
+            f.start();
+            v.read(file);
+        });
+    }
+
+    @Test
+    void aLaterRunDoesNotReadAgainWhatTheHeirHad() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.start();
+            v.awaitCopies(v.create("/file", 2 << 20), A, B);
+            v.stop();
+            f.add(C);
+            f.hanging.add(C);
+            assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("is not retired yet");
+            f.hanging.clear();
+            v.pause(2);
+
+            assertThat(f.count(".* read objects/.*", () -> retire(A, B))).isZero();
+            assertThat(state(A)).isEqualTo(KnownStore.State.RETIRED);
+        });
+    }
+
+    @Test
+    void aStoreIsNotRetiredWhileTheHeirLacksStatesThatItMayNotCopy() throws Exception {
+        f.run(() -> {
+            f.add(A, B);
+            f.start();
+            v.awaitCopies(v.create("/file", 100), A, B);
+            f.awaitState(B);
+            v.stop();
+            ObjectStorage heir = f.store(B).storage();
+            List<String> names = new ArrayList<>(ExpectedStates.NOTES);
+            heir.forEach("catalog/", object -> names.add(object.name()));
+            heir.delete(names);
+            f.store(A).storage().put(StoreHistory.NAME, new byte[1]);
+
+            assertThat(retire(A, B).failed()).isPositive();
+            assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
+        });
+    }
+
+    @Test
+    void aReleasedFileIsLostWithTheHeirOfItsStore() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.start();
+            long file = v.create("/file", 100);
+            v.awaitCopies(file, A);
+            f.release(file);
+            v.stop();
+            f.add(B);
+            assertThat(retire(A, B).failed()).isZero();
+            f.add(C);
+            assertThat(damaged(C, false)).isZero();
+
+            f.set(B, KnownStore.State.LOST);
+
+            assertThat(f.verify(C, false, file).damaged()).isOne();
         });
     }
 

@@ -1,10 +1,10 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.AgentFixture.bytes;
-import static org.scoutfs.archive.verify.FixityFixture.sha256;
+import static org.scoutfs.archive.upkeep.FixityFixture.sha256;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.rules.Exclusion;
@@ -28,11 +28,8 @@ import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.RewrittenObjectException;
-import org.scoutfs.archive.store.VerifyState.Part;
+import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.format.RepairMark;
-import org.scoutfs.fs.ReadTimes;
-import org.scoutfs.vfs.Vfs;
 
 /** Verification in batches and within a budget, with the real engine. */
 @SuppressWarnings("NullAway.Init")
@@ -42,7 +39,6 @@ class ScheduledVerificationTest {
     private static final long ALL = 1L << 40;
     private static final long DAY = TimeUnit.DAYS.toSeconds(1);
 
-    private final AdjustableClock clock = new AdjustableClock();
     private FixityFixture f;
 
     @BeforeEach
@@ -67,45 +63,45 @@ class ScheduledVerificationTest {
     }
 
     private boolean run(long budget) throws Exception {
-        return run(new ScheduledVerification.Options(budget, 0, null, false, false));
+        return run(new Verification.Budget(budget, 0, 0));
     }
 
-    private boolean run(ScheduledVerification.Options options) throws Exception {
-        return new ScheduledVerification(TestContexts.of(f.volume, f.stores(), clock, f.log), f.storage.open(), options)
-                .run();
+    private boolean run(Verification.Budget budget) throws Exception {
+        return run(new Verification.Options(false, false, budget)).damaged() == 0;
     }
 
-    private VerifyRound round(Part part) throws IOException {
-        return Objects.requireNonNull(
-                Objects.requireNonNull(ScheduledVerification.saved(f.packed)).round(part), "no " + part);
+    private Findings run(long budget, boolean restoreCold, boolean repair) throws Exception {
+        return run(new Verification.Options(repair, restoreCold, new Verification.Budget(budget, 0, 0)));
     }
 
-    private ReadTimes.Times times(long ino) throws Exception {
-        return new ReadTimes(f.packed.storage()).of(f.record(ino, f.packed).location());
+    private Findings run(Verification.Options options) throws Exception {
+        ArchiveStore store = f.storage.open();
+        return TestUpkeep.verify(TestContexts.of(f.volume, List.of(store, f.plain), f.host, f.log), store, options);
+    }
+
+    private VerifyState.Round lastRun() throws IOException {
+        return Objects.requireNonNull(f.saved().run());
+    }
+
+    private VerifyState.Round lastRound() throws IOException {
+        return Objects.requireNonNull(f.saved().complete());
     }
 
     private Path object(long ino) throws Exception {
         return TestStores.path(f.packed, f.record(ino, f.packed).location());
     }
 
-    private Verifier verifyAll(ArchiveStore store, boolean repair) throws Exception {
-        Verifier verifier = f.verifier(store, repair);
-        verifier.verifyAll();
-        verifier.finish();
-        return verifier;
-    }
-
     @Test
     void aPackIsReadWithOneRequestAndOnlyADamagedFileAlone() throws Exception {
         f.cluster.run(() -> {
             List<Long> inos = archived(50, SMALL);
-            assertThat(verifyAll(f.packed, false).summary())
+            assertThat(f.verify(f.packed, false).summary())
                     .startsWith("verified 50 objects, 250000 bytes; damaged or missing 0");
             assertThat(f.storage.reads).hasSize(1);
             byte[] pack = Files.readAllBytes(object(inos.getFirst()));
             pack[SMALL * 3 / 2]++;
             Files.write(object(inos.getFirst()), pack);
-            assertThat(verifyAll(f.packed, false).counts().copies()).isEqualTo(49);
+            assertThat(f.verify(f.packed, false).counts().copies()).isEqualTo(49);
             assertThat(f.storage.reads).hasSize(3);
             assertThat(f.packed.damage().inos()).containsExactly(inos.get(1));
         });
@@ -117,19 +113,15 @@ class ScheduledVerificationTest {
             List<Long> inos = archived(10, SMALL);
             inos.addAll(archived(1, LARGE));
             FileFacts before = f.facts(inos.getFirst());
-            long start = clock.seconds();
-            for (int copies : new int[] {4, 4, 2, 1, 4}) {
+            long start = f.now();
+            for (int copies : new int[] {1, 4, 4, 2, 1}) {
                 assertThat(run(4 * SMALL + 1000)).isTrue();
-                assertThat(round(Part.RUN).counts().copies()).isEqualTo(copies);
-                clock.pass(DAY);
+                assertThat(lastRun().copies()).isEqualTo(copies);
+                f.pass(DAY);
             }
-            assertThat(round(Part.READ).beganSeconds()).isEqualTo(start);
-            assertThat(round(Part.READ).counts().bytes()).isEqualTo(10 * SMALL + LARGE);
-            List<Long> days = new ArrayList<>();
-            for (long ino : inos) {
-                days.add((times(ino).readSeconds() - start) / DAY);
-            }
-            assertThat(days).containsExactly(4L, 4L, 4L, 4L, 1L, 1L, 1L, 1L, 2L, 2L, 3L);
+            assertThat(lastRound().beganSeconds()).isEqualTo(start);
+            assertThat(lastRound().bytes()).isEqualTo(10 * SMALL + LARGE);
+
             assertThat(f.facts(inos.getFirst())).isEqualTo(before);
         });
     }
@@ -143,8 +135,8 @@ class ScheduledVerificationTest {
 
             assertThat(run(ALL)).isTrue();
 
-            assertThat(f.storage.puts).filteredOn("verification"::equals).hasSize(3);
-            assertThat(round(Part.READ).counts().copies()).isEqualTo(4100);
+            assertThat(f.storage.puts).filteredOn("upkeep/verify"::equals).hasSizeLessThanOrEqualTo(3);
+            assertThat(lastRound().copies()).isEqualTo(4100);
         });
     }
 
@@ -161,8 +153,8 @@ class ScheduledVerificationTest {
             assertThatThrownBy(() -> run(ALL)).hasMessage("killed");
             f.storage.unreadable = _ -> false;
             assertThat(run(ALL)).isTrue();
-            assertThat(round(Part.RUN).counts().copies()).isEqualTo(4);
-            assertThat(round(Part.READ).counts().copies()).isEqualTo(4100);
+            assertThat(lastRun().copies()).isEqualTo(4);
+            assertThat(lastRound().copies()).isEqualTo(4100);
         });
     }
 
@@ -182,10 +174,9 @@ class ScheduledVerificationTest {
             assertThat(f.storage.reads).hasSize(1);
             assertThat(f.storage.inspected).hasSizeLessThan(15);
             assertThat(run(ALL)).isFalse();
-            assertThat(round(Part.RUN).counts().damaged()).isEqualTo(23);
-            assertThat(round(Part.READ).counts().damaged()).isEqualTo(23);
-            assertThat(run(new ScheduledVerification.Options(1, 0, null, false, true)))
-                    .isTrue();
+            assertThat(lastRun().damaged()).isEqualTo(23);
+            assertThat(lastRound().damaged()).isEqualTo(23);
+            assertThat(run(1, false, true).damaged()).isZero();
             assertThat(f.packed.damage().inos()).isEmpty();
             assertThat(run(ALL)).isTrue();
         });
@@ -198,20 +189,18 @@ class ScheduledVerificationTest {
             inos.addAll(archived(3, LARGE));
             f.storage.cold = name -> !f.storage.ordered.contains(name);
             assertThat(run(LARGE - 1)).isTrue();
-            assertThat(round(Part.READ).counts().cold()).isEqualTo(6);
+            assertThat(lastRound().cold()).isEqualTo(6);
             assertThat(f.storage.ordered).isEmpty();
-            assertThat(times(inos.getFirst())).isEqualTo(new ReadTimes.Times(0, clock.seconds()));
+
             byte[] bytes = Files.readAllBytes(object(inos.getLast()));
             bytes[0]++;
             Files.write(object(inos.getLast()), bytes);
             assertThat(run(ALL)).as("only a read tells damage from a rewrite").isTrue();
-            assertThat(round(Part.READ).counts().cold()).isEqualTo(5);
+            assertThat(lastRound().cold()).isEqualTo(5);
 
-            assertThat(run(new ScheduledVerification.Options(ALL, 0, null, true, false)))
-                    .isFalse();
+            assertThat(run(ALL, true, false).damaged()).isOne();
             assertThat(f.packed.damage().inos()).containsExactly(inos.getLast());
-            assertThat(round(Part.READ).counts().copies()).isEqualTo(5);
-            assertThat(times(inos.getFirst()).readSeconds()).isPositive();
+            assertThat(lastRound().copies()).isEqualTo(5);
         });
     }
 
@@ -226,21 +215,18 @@ class ScheduledVerificationTest {
             Files.write(object(besideDamage.getFirst()), pack);
             f.remove(besideDamage.getFirst());
             f.storage.key = "other";
+            f.storage.writtenSeconds = 1;
             f.storage.cold = name -> !f.storage.ordered.contains(name);
             ArchiveStore store = f.storage.open();
 
-            ScheduledVerification compared = new ScheduledVerification(
-                    TestContexts.of(f.volume, f.stores(), clock, f.log),
-                    store,
-                    new ScheduledVerification.Options(ALL, 0, null, false, true));
-            assertThat(compared.run()).isTrue();
+            Findings compared = run(ALL, false, true);
+            assertThat(compared.damaged()).isZero();
             assertThat(compared.summary()).contains("damaged or missing 0", "made anew 0", "rewritten, not verified 5");
             assertThat(f.lines.toString()).contains("--restore-cold");
             assertThat(store.damage().inos()).isEmpty();
             assertThat(f.storage.ordered).isEmpty();
 
-            assertThat(run(new ScheduledVerification.Options(ALL, 0, null, true, false)))
-                    .isTrue();
+            assertThat(run(ALL, true, false).damaged()).isZero();
             f.storage.cold = _ -> true;
             for (long ino : sound) {
                 assertThat(store.inspect(f.record(ino, store).location()).cold())
@@ -259,15 +245,16 @@ class ScheduledVerificationTest {
                 long ino = archived(1, size).getFirst();
                 ArchiveRecord record = f.record(ino, f.packed);
                 f.set(ino, f.packed.recordName(), record.withSums("", "").text());
-                verifyAll(f.packed, false);
+                f.verify(f.packed, false);
                 assertThat(f.record(ino, f.packed)).isEqualTo(record);
                 f.set(ino, f.packed.recordName(), record.withSums("", "").text());
                 assertThat(run(ALL)).isTrue();
                 assertThat(f.record(ino, f.packed)).isEqualTo(record);
 
                 f.set(ino, FileFacts.GIVEN_SUM, sha256(new byte[1]));
-                assertThat(run(ALL)).isTrue();
-                assertThat(round(Part.READ).counts().wrongSums()).isOne();
+                Findings wrong = run(ALL, false, false);
+                assertThat(wrong.damaged()).isZero();
+                assertThat(wrong.wrongSums()).isOne();
                 f.set(ino, FileFacts.GIVEN_SUM, null);
 
                 f.set(
@@ -298,10 +285,7 @@ class ScheduledVerificationTest {
                     f.packed.recordName(),
                     record.withSums(sha256(new byte[1]), "").text());
             f.set(ino, FileFacts.GIVEN_SUM, record.sha256());
-            assertThat(run(ALL)).isTrue();
-            assertThat(round(Part.READ).counts().wrongSums())
-                    .as("by the record")
-                    .isOne();
+            assertThat(run(ALL, false, false).wrongSums()).as("by the record").isOne();
         });
     }
 
@@ -310,16 +294,16 @@ class ScheduledVerificationTest {
         f.cluster.run(() -> {
             long ino = archived(1, SMALL).getFirst();
             f.release(ino);
-            assertThat(verifyAll(f.plain, false).damaged()).isOne();
+            assertThat(f.verify(f.plain, false).unarchived()).isOne();
             f.set(ino, Exclusion.mark(f.packed.id() + 1, false).name(), "");
-            assertThat(verifyAll(f.plain, false).damaged())
+            assertThat(f.verify(f.plain, false).unarchived())
                     .as("with the mark of another store")
                     .isOne();
             f.set(ino, Exclusion.mark(f.plain.id(), false).name(), "");
-            assertThat(verifyAll(f.plain, true).damaged()).isZero();
+            assertThat(f.verify(f.plain, true).summary()).contains("missing 0", "version 0", "by a rule 1");
             assertThat(ArchiveRecord.of(f.facts(ino), f.plain)).isNull();
             Files.delete(object(ino));
-            assertThat(verifyAll(f.packed, false).damaged()).isOne();
+            assertThat(f.verify(f.packed, false).damaged()).isOne();
         });
     }
 
@@ -336,63 +320,65 @@ class ScheduledVerificationTest {
             f.release(inos.get(0));
             f.release(inos.get(1));
             assertThat(run(LARGE)).isTrue();
-            assertThat(round(Part.READ).counts().copies()).isOne();
-            assertThat(verifyAll(f.packed, false).summary()).endsWith("present version 0; left out by a rule 3");
+            assertThat(lastRound().copies()).isOne();
+            assertThat(f.verify(f.packed, false).summary()).endsWith("present version 0; left out by a rule 3");
         });
     }
 
     @Test
-    void thePositionEndsWithItsHistoryOrWithItsLine() throws Exception {
+    void aDamagedNoteBeginsTheRoundAgain() throws Exception {
         f.cluster.run(() -> {
             archived(4, SMALL);
             run(1);
-            f.set(Vfs.ROOT_INO, RepairMark.NAME, "1");
-            assertThatThrownBy(() -> run(ALL)).hasMessageContaining("the volume was repaired");
-            f.archive(f.packed);
-            run(ALL);
-            assertThat(round(Part.RUN).counts().copies()).isEqualTo(4);
-            run(1);
-            String text = new String(f.packed.storage().get("verification"), US_ASCII);
+            String text = new String(f.packed.storage().get("upkeep/verify"), US_ASCII);
             f.packed
                     .storage()
-                    .put("verification", text.replace("reading ", "reading x").getBytes(US_ASCII));
+                    .put("upkeep/verify", text.replace("reading ", "reading x").getBytes(US_ASCII));
             run(ALL);
-            assertThat(round(Part.RUN).counts().copies()).isEqualTo(4);
+            assertThat(lastRun().copies()).isEqualTo(4);
+        });
+    }
+
+    @Test
+    void aRoundEndsAlthoughTheStoreGrowsFasterThanTheBudget() throws Exception {
+        f.cluster.run(() -> {
+            archived(3, SMALL);
+            for (int day = 0; day < 4; day++) {
+                run(SMALL + 1000);
+                f.pass(DAY);
+                archived(2, SMALL);
+            }
+            assertThat(lastRound().copies()).isEqualTo(3);
         });
     }
 
     private String trouble() throws IOException {
-        return ArchiveProgress.of(f.packed, clock).troubles().getOrDefault(ArchiveTrouble.UNVERIFIED, "");
+        return ArchiveProgress.of(f.packed, f.clock).troubles().getOrDefault(ArchiveTrouble.UNVERIFIED, "");
     }
 
     @Test
-    void aSiteWithoutALimitIsWarnedOnlyAfterAYearWithoutARun() throws Exception {
+    void aSiteIsWarnedAfterAWeekWithoutARunOrWhenARoundTakesTooLong() throws Exception {
         f.cluster.run(() -> {
             archived(10, SMALL);
             assertThat(trouble()).isEmpty();
             run(ALL);
-            clock.pass(8 * DAY);
+            f.pass(6 * DAY);
             assertThat(trouble()).isEmpty();
-            run(new ScheduledVerification.Options(ALL, 10 * DAY, 20 * DAY, false, false));
-            assertThat(round(Part.RUN).counts().copies()).as("no round is due").isZero();
+            run(new Verification.Budget(ALL, 10 * DAY, 20 * DAY));
+            assertThat(lastRun().copies()).as("no round is due").isZero();
             assertThat(trouble()).isEmpty();
-            clock.pass(8 * DAY);
+            f.pass(8 * DAY);
             assertThat(trouble()).contains("has not run for");
-            clock.pass(8 * DAY);
-            run(1);
+            f.pass(10 * DAY);
+            run(new Verification.Budget(SMALL + 1000, 10 * DAY, 20 * DAY));
             assertThat(trouble()).contains("were not verified for");
-            run(ALL);
-            assertThat(trouble()).isEmpty();
-            run(new ScheduledVerification.Options(1, 0, 0L, false, false));
-            clock.pass(300 * DAY);
-            assertThat(trouble()).isEmpty();
-            clock.pass(100 * DAY);
-            assertThat(trouble()).contains("has not run for 400 days");
+            run(new Verification.Budget(ALL, 10 * DAY, 20 * DAY));
+            assertThat(trouble()).doesNotContain("verif");
         });
     }
 
     @Test
-    void pruneKeepsTheTimesOfMovedCopiesAndRemovesThoseOfDeadOnes() throws Exception {
+    void copiesThatPruneHasMovedCostNoMoreRequests() throws Exception {
         f.cluster.run(() -> {
             List<Long> moved = archived(40, SMALL);
             List<Long> dead = archived(2, SMALL);
@@ -402,40 +388,29 @@ class ScheduledVerificationTest {
             for (long ino : dead) {
                 f.remove(ino);
             }
+            f.publish();
             f.prune();
             assertThat(object(moved.getFirst())).doesNotExist();
-            List<String> lists = new ArrayList<>();
-            f.packed.storage().forEach(ReadTimes.PREFIX, list -> lists.add(list.name()));
-            assertThat(lists).hasSize(1);
-            assertThat(times(moved.getFirst()).readSeconds()).isPositive();
+
             f.storage.inspected.clear();
             assertThat(run(ALL)).isTrue();
-            assertThat(round(Part.READ).counts().copies()).isEqualTo(15);
+            assertThat(lastRound().copies()).isEqualTo(15);
             assertThat(f.storage.inspected).hasSizeLessThan(10);
         });
     }
 
     @Test
-    void aVerificationByHandCountsAsARoundAndIsOverdueAfterAYear() throws Exception {
+    void aVerificationByHandCountsAsARound() throws Exception {
         f.cluster.run(() -> {
             archived(3, SMALL);
-            verifyAll(f.packed, false);
-            VerifyRound byHand = round(Part.READ);
-            assertThat(byHand.counts().copies()).isEqualTo(3);
-            assertThat(problem(byHand.beganSeconds() + 364 * DAY)).isEmpty();
-            assertThat(problem(byHand.beganSeconds() + 366 * DAY)).contains("has not run for");
+            run(new Verification.Options(false, true, null));
+            VerifyState.Round byHand = lastRound();
+            assertThat(byHand.copies()).isEqualTo(3);
 
-            // A timer that is enabled later keeps that round, and from then on it must not stop.
-            assertThat(run(new ScheduledVerification.Options(1, 0, 100_000 * DAY, false, false)))
-                    .isTrue();
-            assertThat(round(Part.READ)).isEqualTo(byHand);
-            verifyAll(f.packed, false);
-            assertThat(problem(clock.seconds() + DAY)).isEmpty();
-            assertThat(problem(clock.seconds() + 8 * DAY)).startsWith("it has not run for");
+            f.pass(DAY);
+            assertThat(run(new Verification.Budget(1, 30 * DAY, 0))).isTrue();
+            assertThat(lastRound()).isEqualTo(byHand);
+            assertThat(lastRun().copies()).isZero();
         });
-    }
-
-    private String problem(long nowSeconds) throws IOException {
-        return Objects.requireNonNull(ScheduledVerification.saved(f.packed)).problem(nowSeconds);
     }
 }

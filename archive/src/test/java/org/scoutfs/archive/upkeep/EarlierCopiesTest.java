@@ -1,6 +1,7 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.scoutfs.archive.AgentFixture.bytes;
 
 import java.io.IOException;
@@ -20,17 +21,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.upkeep.LostVersions;
-import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 
 /** The copies that only earlier states of the catalog need, with the real engine. */
 @SuppressWarnings("NullAway.Init")
@@ -63,16 +65,7 @@ class EarlierCopiesTest {
 
     private void save() throws Exception {
         assertThat(f.archive(f.packed) + f.archive(f.plain)).isZero();
-        f.publish(f.packed);
-        f.publish(f.plain);
-    }
-
-    private Verifier verifyAll(ArchiveStore store, boolean repair) throws Exception {
-        f.volume.sync();
-        Verifier verifier = f.verifier(store, repair);
-        verifier.verifyAll();
-        verifier.finish();
-        return verifier;
+        f.publish();
     }
 
     private static void damage(ArchiveStore store, CopyLocation location, String how) throws IOException {
@@ -91,22 +84,24 @@ class EarlierCopiesTest {
     void copiesOfRemovedAndOverwrittenFilesAreReadAndTheirDamageIsNamed() throws Exception {
         f.cluster.run(() -> {
             List<Long> inos = saved(SMALL, SMALL, LARGE, SMALL);
-            assertThat(verifyAll(f.packed, false).summary()).endsWith("present version 0");
+            assertThat(f.verify(f.packed, false).summary()).endsWith("present version 0");
             CopyLocation overwritten = f.record(inos.get(1), f.packed).location();
             CopyLocation removed = f.record(inos.get(2), f.packed).location();
             f.remove(inos.get(0));
             f.remove(inos.get(2));
             f.write(inos.get(1), 0, new byte[1]);
             save();
-            assertThat(verifyAll(f.packed, false).summary())
+            assertThat(f.verify(f.packed, false).summary())
                     .startsWith("verified 2 objects")
                     .endsWith("present version 0" + EARLIER + "sound 3, damaged 0");
 
             damage(f.packed, overwritten, "flipped");
             damage(f.packed, removed, "missing");
-            assertThat(verifyAll(f.packed, false).damaged()).isEqualTo(2);
+            assertThat(f.verify(f.packed, false).damaged()).isEqualTo(2);
             assertThat(f.lines.toString())
-                    .contains("/f1, as the state of ", "inode " + inos.get(2) + ", as the state of ");
+                    .contains(
+                            "inode " + inos.get(1) + ", as the state of ",
+                            "inode " + inos.get(2) + ", as the state of ");
         });
     }
 
@@ -130,13 +125,13 @@ class EarlierCopiesTest {
                 damage(f.packed, location, how);
             }
 
-            assertThat(verifyAll(f.packed, true).damaged())
+            assertThat(f.verify(f.packed, true).damaged())
                     .as(f.lines.toString())
                     .isZero();
-            assertThat(verifyAll(f.packed, false).summary()).endsWith(EARLIER + "sound 5, damaged 0");
+            assertThat(f.verify(f.packed, false).summary()).endsWith(EARLIER + "sound 5, damaged 0");
             damage(f.plain, plain, how);
-            assertThat(verifyAll(f.plain, true).summary()).endsWith("damaged 0, replaced 1");
-            assertThat(verifyAll(f.plain, false).damaged()).isZero();
+            assertThat(f.verify(f.plain, true).summary()).contains("missing 0", "made anew 1");
+            assertThat(f.verify(f.plain, false).damaged()).isZero();
         });
     }
 
@@ -146,13 +141,38 @@ class EarlierCopiesTest {
             saved(SMALL);
             f.create(bytes(7, 2048));
             assertThat(f.archive(f.packed)).isZero();
-            f.publish(f.plain);
-            assertThat(LostVersions.of(f.packed.id(), StoreSet.of(List.of(f.plain), f.node.host), f.log))
-                    .isEqualTo(new LostVersions(1, 2048, List.of()));
+            f.publish();
+            ArchiveSettings.change(
+                    f.volume,
+                    f.clock,
+                    settings -> settings.with(
+                                    new KnownStore(f.packed.id(), "packed", "/packed", KnownStore.State.LOST, 0, 0))
+                            .with(new KnownStore(f.plain.id(), "plain", "/plain", KnownStore.State.ACTIVE, 0, 0)));
+            ArchiveSettings settings = ArchiveSettings.read(f.volume);
+            StoreSet rest = new StoreOpener(_ -> f.plain, f.node.host, 0)
+                    .openKnown(settings)
+                    .toSet(settings);
+            ArchiveContext context = new ArchiveContext(f.volume, rest, f.log);
+            assertThat(LostVersions.describe(f.packed.id(), context)).contains("name 1 archived version ", "2");
             save();
-            assertThat(LostVersions.of(f.packed.id(), StoreSet.of(List.of(f.plain), f.node.host), f.log)
-                            .count())
-                    .isZero();
+            assertThat(LostVersions.describe(f.packed.id(), context)).contains("name 0 archived versions");
+        });
+    }
+
+    @Test
+    void theRepairOfOneFileOpensNoOtherPack() throws Exception {
+        f.cluster.run(() -> {
+            for (int pack = 0; pack < 3; pack++) {
+                saved(SMALL, SMALL);
+            }
+            for (long ino : saved(SMALL, LARGE)) {
+                f.release(ino);
+                damage(f.packed, f.record(ino, f.packed).location(), "missing");
+                f.storage.requests.clear();
+
+                assertThat(f.verify(f.packed, true, ino).summary()).contains("missing 0", "made anew 1");
+                assertThat(f.storage.requests).doesNotContain("forEach packs/", "forEach objects/");
+            }
         });
     }
 
@@ -163,8 +183,8 @@ class EarlierCopiesTest {
             damage(f.packed, f.record(ino, f.packed).location(), "flipped");
             damage(f.plain, f.record(ino, f.plain).location(), "flipped");
             f.remove(ino);
-            assertThat(verifyAll(f.packed, true).damaged()).isOne();
-            assertThat(f.lines.toString()).contains("this version is lost in this store");
+            assertThat(f.verify(f.packed, true).damaged()).isOne();
+            assertThat(f.lines.toString()).contains("not made anew");
         });
     }
 
@@ -173,22 +193,13 @@ class EarlierCopiesTest {
         f.cluster.run(() -> {
             List<Long> inos = List.of(f.create(bytes(1, SMALL)), f.create(bytes(2, LARGE)));
             assertThat(f.archive(f.packed)).isZero();
-            f.publish(f.packed);
+            f.publish();
             for (long ino : inos) {
                 damage(f.packed, f.record(ino, f.packed).location(), "flipped");
             }
-            assertThat(verifyAll(f.packed, true).summary())
-                    .contains("made anew 2")
-                    .endsWith("replaced 2");
-            assertThat(verifyAll(f.packed, false).damaged()).isZero();
+            assertThat(f.verify(f.packed, true).summary()).contains("missing 0", "made anew 2");
+            assertThat(f.verify(f.packed, false).damaged()).isZero();
         });
-    }
-
-    private Verifier verifyFile(long ino, boolean repair) throws Exception {
-        Verifier verifier = f.verifier(f.packed, repair);
-        verifier.add(ino);
-        verifier.finish();
-        return verifier;
     }
 
     @Test
@@ -199,13 +210,15 @@ class EarlierCopiesTest {
             f.write(ino, 0, new byte[1]);
             save();
 
-            assertThat(verifyAll(f.packed, false).damaged()).isOne();
+            assertThat(f.verify(f.packed, false).damaged()).isOne();
             assertThat(f.packed.damage().inos()).containsExactly(ino);
 
-            assertThat(verifyFile(ino, false).summary()).contains("missing 0").endsWith("sound 0, damaged 1");
+            assertThat(f.verify(f.packed, false, ino).summary())
+                    .startsWith("verified 1 ")
+                    .endsWith("sound 0, damaged 1");
             assertThat(f.packed.damage().inos()).containsExactly(ino);
 
-            assertThat(verifyAll(f.packed, true).damaged()).isZero();
+            assertThat(f.verify(f.packed, true).damaged()).isZero();
             assertThat(f.packed.damage().inos()).isEmpty();
         });
     }
@@ -215,9 +228,9 @@ class EarlierCopiesTest {
         f.cluster.run(() -> {
             long ino = saved(SMALL, SMALL, SMALL, LARGE).getLast();
             damage(f.packed, f.record(ino, f.packed).location(), "flipped");
-            assertThat(verifyFile(ino, false).damaged()).isOne();
+            assertThat(f.verify(f.packed, false, ino).damaged()).isOne();
             f.remove(ino);
-            f.publish(f.packed);
+            f.publish();
 
             DamagedCopies.removeObsolete(f.volume, f.packed);
             assertThat(run(1, false)).startsWith("false").endsWith("damaged 1; the next run goes on");
@@ -236,15 +249,15 @@ class EarlierCopiesTest {
             long ino = saved(size).getFirst();
             damage(f.packed, f.record(ino, f.packed).location(), "flipped");
 
-            assertThat(verifyFile(ino, true).summary()).contains("made anew 1").endsWith("replaced 1");
+            assertThat(f.verify(f.packed, true, ino).summary()).contains("missing 0", "made anew 1");
 
             assertThat(f.packed.damage().inos()).isEmpty();
-            assertThat(verifyAll(f.packed, false).damaged()).isZero();
+            assertThat(f.verify(f.packed, false).damaged()).isZero();
         });
     }
 
     @Test
-    void aRepairOfManyFilesChecksTheirStatesOnceAndStillNotesWhatIsLost() throws Exception {
+    void aRepairOfManyFilesStillNotesWhatIsLost() throws Exception {
         f.cluster.run(() -> {
             int count = DamageNotes.MAX_NOTES + 1;
             List<Long> inos =
@@ -253,19 +266,16 @@ class EarlierCopiesTest {
             damage(f.plain, f.record(lost, f.plain).location(), "missing");
             damage(f.packed, f.record(lost, f.packed).location(), "flipped");
             f.release(lost);
-            Verifier verifier = f.verifier(f.packed, true);
             for (long ino : inos.subList(0, count)) {
                 damage(f.packed, f.record(ino, f.packed).location(), "flipped");
             }
-            for (long ino : inos) {
-                verifier.add(ino);
-            }
-            verifier.verifyAdded();
-            assertThat(verifier.summary()).doesNotContain(EARLIER);
 
-            verifier.finish();
-
-            assertThat(verifier.summary()).endsWith("replaced " + count);
+            assertThat(f.verify(
+                                    f.packed,
+                                    true,
+                                    inos.stream().mapToLong(ino -> ino).toArray())
+                            .summary())
+                    .contains("missing 1", "made anew " + count);
             assertThat(f.packed.damage().inos()).containsExactly(lost);
         });
     }
@@ -291,19 +301,22 @@ class EarlierCopiesTest {
     @Test
     void whatAPruneRemovesMeanwhileIsNoDamage() throws Exception {
         f.cluster.run(() -> {
-            for (long ino : saved(SMALL, LARGE)) {
+            List<Long> inos = saved(SMALL, LARGE);
+            CopyLocation large = f.record(inos.getLast(), f.packed).location();
+            for (long ino : inos) {
                 f.remove(ino);
             }
-            f.publish(f.packed);
-            EarlierVerifier earlier = f.verifier(f.packed, false).earlier();
-            try (Inventory copies = new Inventory(EarlierBatches.ORDER)) {
-                earlier.list(copies);
-                f.prune();
-                List<Need> listed = new EarlierBatches(copies, new SeqEntry(0, 0)).next();
-                assertThat(listed).hasSize(2);
-                earlier.verify(listed);
-            }
-            assertThat(earlier.counts()).isEqualTo(VerifyRound.Counts.NONE);
+            saved(LARGE);
+            f.age();
+            f.storage.unreadable = _ -> {
+                f.storage.unreadable = _ -> false;
+                assertThatCode(f::prune).doesNotThrowAnyException();
+                return false;
+            };
+
+            assertThat(f.verify(f.packed, false).damaged()).as("%s", f.lines).isZero();
+            assertThat(TestStores.path(f.packed, large)).doesNotExist();
+            assertThat(f.packed.damage().inos()).isEmpty();
         });
     }
 
@@ -311,20 +324,18 @@ class EarlierCopiesTest {
     void aDamagedStateDoesNotHideTheCopiesOfOthers() throws Exception {
         f.cluster.run(() -> {
             f.remove(saved(SMALL).getFirst());
-            f.publish(f.packed);
+            f.publish();
             List<String> states = new ArrayList<>();
-            f.packed.storage().forEach("catalog/states/", state -> states.add(state.name()));
+            f.packed.storage().forEach(CatalogState.FOLDER, state -> states.add(state.name()));
             f.packed.storage().put(states.getLast(), new byte[1]);
-            assertThat(verifyAll(f.packed, false).summary()).endsWith("catalog 1" + EARLIER + "sound 1, damaged 0");
+            assertThat(f.verify(f.packed, false).summary()).endsWith("catalog 1" + EARLIER + "sound 1, damaged 0");
         });
     }
 
     private String run(long budget, boolean restoreCold) throws Exception {
-        ScheduledVerification run = new ScheduledVerification(
-                TestContexts.of(f.volume, f.stores(), f.node.host, f.log),
-                f.storage.open(),
-                new ScheduledVerification.Options(budget, 0, null, restoreCold, false));
-        return run.run() + " " + run.summary();
+        Findings findings = f.verify(budget, restoreCold);
+        return (findings.damaged() == 0) + " " + findings.summary()
+                + (f.saved().reading() == null ? "; the round is complete" : "; the next run goes on");
     }
 
     @Test
@@ -346,11 +357,7 @@ class EarlierCopiesTest {
                     .startsWith("true verified 0 ")
                     .endsWith("sound 2, damaged 0; the next run goes on");
             assertThat(run(budget, false)).startsWith("false").endsWith("sound 1, damaged 1; the round is complete");
-            assertThat(ScheduledVerification.saved(f.packed)
-                            .round(VerifyState.Part.READ)
-                            .counts()
-                            .copies())
-                    .isEqualTo(5);
+            assertThat(Objects.requireNonNull(f.saved().complete()).copies()).isEqualTo(5);
             assertThat(run(budget, false))
                     .as("the next round, and the copy that has a note")
                     .endsWith("sound 1, damaged 1; the next run goes on");
@@ -369,10 +376,7 @@ class EarlierCopiesTest {
             Path away = Files.move(object, object.resolveSibling("away"));
             assertThat(run(1, false)).as("within the week").startsWith("true");
 
-            VerifyState state = Objects.requireNonNull(ScheduledVerification.saved(f.packed));
-            long weekAgo = state.activeSeconds() - TimeUnit.DAYS.toSeconds(7);
-            state.with(VerifyState.Part.SEARCHED_EARLIER, new VerifyRound(weekAgo, 0))
-                    .write(f.packed.storage());
+            f.pass(TimeUnit.DAYS.toSeconds(7));
 
             for (int day = 0; day < 2; day++) {
                 assertThat(run(1, false)).startsWith("false").endsWith("sound 0, damaged 1; the next run goes on");
@@ -388,7 +392,7 @@ class EarlierCopiesTest {
             f.remove(saved(SMALL, SMALL, SMALL).getFirst());
             save();
             Set<String> states = new TreeSet<>();
-            f.packed.storage().forEach("catalog/states/", state -> states.add(state.name()));
+            f.packed.storage().forEach(CatalogState.FOLDER, state -> states.add(state.name()));
             f.packed.storage().put(states.iterator().next(), new byte[10]);
             f.volume.sync();
 
@@ -434,21 +438,23 @@ class EarlierCopiesTest {
         f.cluster.run(() -> {
             List<Long> inos = saved(SMALL, SMALL);
             CopyLocation last = f.record(inos.getLast(), f.packed).location();
+            CopyLocation plain = f.record(inos.getLast(), f.plain).location();
             f.remove(inos.getLast());
             damage(f.packed, last, how);
             Path pack = TestStores.path(f.packed, last);
             byte[] before = Files.readAllBytes(pack);
 
-            assertThat(verifyAll(f.packed, true).summary()).endsWith("replaced 1");
+            assertThat(f.verify(f.packed, true).summary()).contains("made anew 1");
             assertThat(pack).hasBinaryContent(before);
             assertThat(run(Long.MAX_VALUE, false)).startsWith("true verified 1 ");
-            f.packed.storage().delete(List.of(MovedObjects.PREFIX + last.object()));
-            assertThat(verifyAll(f.packed, true).summary())
+            f.packed.storage().delete(f.packed.table().segments());
+            Files.delete(TestStores.path(f.plain, plain));
+            assertThat(f.verify(f.packed, true).damaged())
                     .as("the replacement is found")
-                    .endsWith("sound 1, damaged 0");
+                    .isZero();
             f.prune();
             assertThat(pack).doesNotExist();
-            assertThat(verifyAll(f.packed, false).summary())
+            assertThat(f.verify(f.packed, false).summary())
                     .startsWith("verified 1 ")
                     .endsWith("sound 1, damaged 0");
         });

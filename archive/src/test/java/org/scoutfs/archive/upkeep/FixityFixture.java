@@ -1,11 +1,15 @@
-package org.scoutfs.archive.verify;
+package org.scoutfs.archive.upkeep;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.foreign.MemorySegment;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -13,22 +17,30 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.SameThread;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
@@ -40,7 +52,9 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
+import org.scoutfs.host.WallTime;
 import org.scoutfs.mount.Cluster;
 import org.scoutfs.vfs.Vfs;
 
@@ -50,7 +64,11 @@ final class FixityFixture implements AutoCloseable {
     final AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
     final Cluster cluster = new Cluster(1, 1);
     final Cluster.Node node = cluster.member(0);
-    final HostClock clock = node.host.clock();
+
+    /** The simulated host, with a time of day that the test can move ahead. */
+    final HostClock clock = changed(HostClock.class, node.host.clock(), "wallTime|coarseWallTime", this::wallTime);
+
+    final Host host = changed(Host.class, node.host, "clock", () -> clock);
     final Vfs vfs;
     final Volume volume;
     final TestStorage storage;
@@ -58,6 +76,7 @@ final class FixityFixture implements AutoCloseable {
     final ArchiveStore plain;
 
     private int names;
+    private volatile long aheadSeconds;
 
     FixityFixture(Path dir) throws Exception {
         cluster.run(node::mount);
@@ -68,6 +87,32 @@ final class FixityFixture implements AutoCloseable {
         storage = new TestStorage(dir.resolve("packed"));
         packed = storage.open();
         plain = ArchiveStore.open(dir.resolve("plain"), 1);
+    }
+
+    private static <T> T changed(Class<T> type, T real, String methods, Supplier<Object> result) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+                    try {
+                        return method.getName().matches(methods) ? result.get() : method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                }));
+    }
+
+    private WallTime wallTime() {
+        WallTime real = node.host.clock().wallTime();
+        return new WallTime(real.seconds() + aheadSeconds, real.nanos());
+    }
+
+    long now() {
+        return wallTime().seconds();
+    }
+
+    /** Moves the time of day ahead, without simulating that time. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the test's thread writes it
+    void pass(long seconds) {
+        aheadSeconds += seconds;
     }
 
     static String sha256(byte[] contents) throws Exception {
@@ -118,14 +163,33 @@ final class FixityFixture implements AutoCloseable {
         vfs.unlink(CALLER, Vfs.ROOT_INO, volume.name(ino).substring(1).getBytes(UTF_8));
     }
 
-    /** Of the store with packs, when all its objects are old. */
+    /** Prunes the store with packs when all its objects are old, and keeps no past. */
     void prune() throws Exception {
-        try (Stream<Path> all = Files.walk(packed.directories().getFirst())) {
-            for (Path path : all.toList()) {
-                Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
+        ArchiveSettings.change(
+                volume,
+                clock,
+                settings -> KeepPast.confirm(
+                        settings.with(Setting.KEEP_PAST, 0L), clock.wallTime().seconds()));
+        age();
+        assertThat(new Prune(context(), TestUpkeep.now()).run(stores()).values())
+                .as("%s", lines)
+                .allMatch(result -> result.problems() == 0);
+    }
+
+    /** Makes all objects old. */
+    void age() throws IOException {
+        for (ArchiveStore store : stores()) {
+            try (Stream<Path> all = Files.walk(store.directories().getFirst())) {
+                for (Path path : all.toList()) {
+                    Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
+                }
             }
         }
-        new Prune(volume, packed, node.host, log, new PruneOptions(0, 0, false)).run();
+        pass(2);
+    }
+
+    ArchiveContext context() {
+        return TestContexts.of(volume, stores(), host, log);
     }
 
     List<ArchiveStore> stores() {
@@ -135,9 +199,9 @@ final class FixityFixture implements AutoCloseable {
     /** As an agent that is started, makes one pass and ends. @return how many files are left */
     long archive(ArchiveStore store) throws Exception {
         volume.sync();
-        History history = new History(volume, store, node.host);
+        History history = new History(volume, store, host);
         history.begin();
-        Staging staging = new Staging(TestContexts.of(volume, stores(), node.host, log));
+        Staging staging = new Staging(TestContexts.of(volume, stores(), host, log));
         try (Archiver archiver = new Archiver(staging, store, history, new CopyOptions(0, true, 1), new SameThread())) {
             long left = archiver.pass(false);
             history.confirmPosition(true);
@@ -145,18 +209,39 @@ final class FixityFixture implements AutoCloseable {
         }
     }
 
-    /** Adds a state to the catalog of a store. */
-    void publish(ArchiveStore store) throws Exception {
+    /** Adds a state to the catalog of both stores. */
+    void publish() throws Exception {
         volume.sync();
-        Catalog catalog = new Catalog(store.storage());
+        CatalogMark mark = CatalogMark.follow(volume, packed, host);
+        Catalog catalog = Catalog.of(packed, host);
+        plain.raiseVersion();
         try (CommittedChanges changes = Objects.requireNonNull(volume.changes());
                 CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
-            Objects.requireNonNull(keeper.update(), "no new state");
+            keeper.startIn(mark.history(), mark.state());
+            mark.published(volume, packed.id(), Objects.requireNonNull(keeper.update(), "no new state"));
         }
+        new CatalogCopier(Catalog.of(plain, host)).catchUp(List.of(catalog), _ -> {});
     }
 
-    Verifier verifier(ArchiveStore store, boolean repair) throws Exception {
-        return new Verifier(TestContexts.of(volume, stores(), node.host, log), store, repair);
+    /**
+     * Verifies a store as the command does without a budget.
+     *
+     * @param inos the files to verify; none for all files, the catalog and the past
+     */
+    Findings verify(ArchiveStore store, boolean repair, long... inos) throws Exception {
+        return TestUpkeep.verify(context(), store, new Verification.Options(repair, true, null), inos);
+    }
+
+    /** Makes a run with a budget in the store with packs. */
+    Findings verify(long budgetBytes, boolean restoreCold) throws Exception {
+        return TestUpkeep.verify(
+                context(),
+                packed,
+                new Verification.Options(false, restoreCold, new Verification.Budget(budgetBytes, 0, 0)));
+    }
+
+    VerifyState saved() throws IOException {
+        return Objects.requireNonNull(VerifyState.read(packed.storage()));
     }
 
     @Override

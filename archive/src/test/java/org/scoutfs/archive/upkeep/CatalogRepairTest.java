@@ -1,0 +1,176 @@
+package org.scoutfs.archive.upkeep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.pool.StoresFixture.C;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.pool.StoresFixture;
+import org.scoutfs.archive.record.CatalogMark;
+import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DamageNotes;
+
+/** Each store has all states, unless an agent is about to copy them. */
+@SuppressWarnings("NullAway.Init")
+class CatalogRepairTest {
+    private StoresFixture f;
+    private RuledVolume v;
+
+    @BeforeEach
+    void make(@TempDir Path directory) throws Exception {
+        f = new StoresFixture(directory);
+        v = f.v;
+    }
+
+    @AfterEach
+    void close() {
+        f.close();
+    }
+
+    private void twoStates() throws Exception {
+        f.add(A, B);
+        f.start();
+        for (String name : List.of("/first", "/second")) {
+            v.awaitCopies(v.create(name, 100), A, B);
+            f.awaitState(B);
+        }
+    }
+
+    private List<CatalogState> states(long store) throws IOException {
+        return new Catalog(f.store(store).storage()).allStates();
+    }
+
+    private void deleteWithNotes(long store, String folder) throws IOException {
+        List<String> names = new ArrayList<>(ExpectedStates.NOTES);
+        f.store(store).storage().forEach(folder, object -> names.add(object.name()));
+        f.store(store).storage().delete(names);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCatalogThatIsLostWithItsNotesIsReportedAndCopied(boolean agentRuns) throws Exception {
+        f.run(() -> {
+            twoStates();
+            if (!agentRuns) {
+                v.stop();
+            }
+            deleteWithNotes(B, "catalog/");
+
+            assertThat(f.verify(A, false).damaged()).isZero();
+            Findings found = f.verify(B, false);
+            assertThat(found.damaged()).as("%s", v.lines).isEqualTo(states(A).size());
+            assertThat(found.mayRepairHelp()).isTrue();
+            assertThat(f.store(B).damage().inos()).containsExactly(DamageNotes.CATALOG, DamageNotes.LOST_STATES);
+
+            assertThat(f.verify(B, true).damaged()).isZero();
+            assertThat(states(B)).containsAll(states(A).subList(0, 2));
+            assertThat(f.store(B).damage().inos()).isEmpty();
+            assertThat(f.verify(B, false).damaged()).isZero();
+        });
+    }
+
+    @Test
+    void theLatestStateMayBeLackingOnlyForAMoment() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.stop();
+            v.pause(120);
+            deleteWithNotes(B, "none/");
+            f.store(B).storage().delete(List.of(states(B).getLast().name()));
+
+            assertThat(f.verify(B, false).damaged()).isOne();
+            assertThat(f.verify(B, true).damaged()).isZero();
+            assertThat(states(B)).isEqualTo(states(A));
+        });
+    }
+
+    @Test
+    void aStoreThatIsBehindARunningAgentIsNotDamaged() throws Exception {
+        f.run(() -> {
+            twoStates();
+            long behind = Objects.requireNonNull(CatalogMark.read(v.volume)).writer() == A ? B : A;
+            AtomicBoolean slow = new AtomicBoolean(true);
+            f.failing = request -> {
+                while (slow.get() && request.startsWith(behind + " put " + CatalogState.FOLDER)) {
+                    v.pause(1);
+                }
+                return false;
+            };
+            v.create("/third", 0);
+            v.await("a state", () -> !states(A).equals(states(B)));
+
+            assertThat(f.verify(behind, false).damaged()).as("%s", v.lines).isZero();
+            ArchiveStore alone = f.store(behind);
+            assertThat(TestUpkeep.verify(
+                                    TestContexts.of(v.volume, List.of(alone), v.host(), v.log),
+                                    alone,
+                                    new Verification.Options(false, true, null))
+                            .damaged())
+                    .as("without the store that is ahead: %s", v.lines)
+                    .isZero();
+            assertThat(alone.damage().inos()).isEmpty();
+            slow.set(false);
+        });
+    }
+
+    @Test
+    void aStoreThatWasJustAddedIsNotDamaged() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.stop();
+            v.pause(120);
+            f.add(C);
+            assertThat(f.verify(C, false).damaged())
+                    .as("before its first agent")
+                    .isZero();
+
+            AtomicInteger copied = new AtomicInteger();
+            f.failing = request -> {
+                if (request.startsWith(C + " put " + CatalogState.FOLDER) && copied.incrementAndGet() <= 2) {
+                    for (int seen = copied.get(); copied.get() == seen; ) {
+                        v.pause(1);
+                    }
+                }
+                return false;
+            };
+            f.start();
+            v.await("the first copy", () -> copied.get() > 0);
+            v.pause(10);
+            assertThat(f.verify(C, false).damaged()).as("%s", v.lines).isZero();
+            copied.set(10);
+        });
+    }
+
+    @Test
+    void anAgentThatIsStoppedLeavesNoStoreBehind() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.awaitCopies(v.create("/third", 100), A, B);
+            v.stop();
+            v.pause(120);
+
+            assertThat(f.verify(A, false).damaged() + f.verify(B, false).damaged())
+                    .as("%s", v.lines)
+                    .isZero();
+        });
+    }
+}

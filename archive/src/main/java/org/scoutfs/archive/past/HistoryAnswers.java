@@ -40,8 +40,8 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.ioctl.Asker;
 
 /**
- * Answers {@link HistoryQuestions} in the agent. It uses the newest catalog that can be read and has an answer.
- * Thread-safe.
+ * Answers {@link HistoryQuestions} in the agent. It reads the copy of the catalog that is furthest, and other copies
+ * only if that one fails or lacks states. Thread-safe.
  */
 public final class HistoryAnswers {
     /** For so long, a command that reads a state waits for the store that may have it. */
@@ -146,7 +146,7 @@ public final class HistoryAnswers {
         found.removeIf(one -> one.states.isEmpty());
         found.sort(Comparator.comparing((Found one) -> one.states.getLast().seq())
                 .reversed()
-                .thenComparing(one -> one.states.getFirst().seq())
+                .thenComparing(one -> -one.states.size())
                 .thenComparing(one -> one.store.storage().isRemote()));
         return found;
     }
@@ -169,22 +169,25 @@ public final class HistoryAnswers {
         return new IOException("cannot read the catalog in " + where + ": " + Reason.of(why), why);
     }
 
-    /** Tries the catalogs, newest first, and returns the first result; null if no catalog has one. */
+    /** Returns the first result of any copy of the catalog; null if none has one. Equal copies are searched once. */
     private <T> @Nullable T firstResult(CatalogUse<T> use) throws FsException, IOException {
         List<IOException> failures = new ArrayList<>();
-        boolean any = false;
+        Set<CatalogState> searched = new HashSet<>();
         for (Found found : catalogs(failures)) {
+            if (searched.containsAll(found.states)) {
+                continue;
+            }
             try {
                 T result = with(found, use);
                 if (result != null) {
                     return result;
                 }
-                any = true;
+                searched.addAll(found.states);
             } catch (IOException | CorruptionException e) {
                 failures.add(failure(found.store.location(), e));
             }
         }
-        if (any) {
+        if (!searched.isEmpty()) {
             return null;
         }
         if (!failures.isEmpty()) {

@@ -384,7 +384,7 @@ final class AgentSession implements AutoCloseable {
                         .down());
         working.removeAll(down.keySet());
         Set<StoreTasks> behind = new HashSet<>();
-        for (StoreTasks one : StoreTasks.localFirst(working)) {
+        for (StoreTasks one : StoreTasks.writerFirst(working)) {
             StoreSteps.Outcome<StoreTasks> state = steps.run(
                     List.of(one),
                     StoreTasks::store,

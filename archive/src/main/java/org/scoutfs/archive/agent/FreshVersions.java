@@ -24,9 +24,11 @@ final class FreshVersions {
 
     private final NavigableMap<Long, Long> read = new TreeMap<>();
     private boolean ended;
+    private volatile boolean empty = true;
 
+    /** Returns whether the reads so far had no archived version. Thread-safe. */
     boolean isEmpty() {
-        return earlier.isEmpty();
+        return empty;
     }
 
     /** Examines an inode that has changed. */
@@ -58,6 +60,7 @@ final class FreshVersions {
         earlier.putAll(read);
         read.clear();
         ended = false;
+        empty = earlier.isEmpty();
         return needs;
     }
 }

@@ -175,7 +175,7 @@ final class SingleRun {
 
     /** Updates the catalog. This follows the copies into all stores, so that it has all their records. */
     private void saveStates() throws FsException, IOException, InterruptedException {
-        for (StoreTasks one : StoreTasks.localFirst(all)) {
+        for (StoreTasks one : StoreTasks.writerFirst(all)) {
             step(List.of(one), store -> {
                 boolean current = store.catalog().addState(this::flushAll, threads::isEnding);
                 store.catalog().merge();

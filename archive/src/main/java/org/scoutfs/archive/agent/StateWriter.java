@@ -1,23 +1,19 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.FirstState;
-import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.catalog.RemovalIndexer;
-import org.scoutfs.archive.copy.BusyNames;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.record.CatalogMark;
+import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.CommittedChanges;
@@ -27,44 +23,51 @@ import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.ShownText;
 
 /**
  * Reads the volume's changes, and writes them as states into one store. It lives while no other store gets states, and
- * nothing fails. Not thread-safe, except for {@link #merge} and {@link #progress}.
+ * nothing fails. Not thread-safe, except for {@link #merge}, {@link #progress} and {@link #hasFreshVersions}.
  */
 final class StateWriter implements AutoCloseable {
     private static final int PROGRESS_INODES = 8192;
+
+    /** The reads between two states take at most this share of the time, on average over {@link #SHARE_NANOS}. */
+    private static final int EARLY_SHARE = 20;
+
+    private static final long SHARE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The time between two such reads, if this agent has archived nothing meanwhile. */
+    private static final long EARLY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreWork work;
     private final ArchiveStore store;
-    private final Caller caller;
+    private final Beat beat;
+    private final UnsavedCopies unsaved;
     private final CommittedChanges changes;
     private final CatalogKeeper keeper;
     private final RemovalIndexer removals;
     private final CatalogMark begun;
-    private final StoreSteps steps;
 
-    /** Each store that this agent archives into saves the contents of busy names for itself. */
-    private final Map<StoreWork, BusyNames> busyNames = new HashMap<>();
+    private volatile FreshVersions fresh = new FreshVersions();
 
-    private final Map<StoreWork, UnsavedFiles> unsaved = new LinkedHashMap<>();
-    private FreshVersions fresh = new FreshVersions();
     private CatalogKeeper.Read last = CatalogKeeper.Read.UNCHANGED;
+
+    /** How many files this agent had archived before the last read, and when that read ended. */
+    private long archivedFiles;
+
+    private long readNanos;
+    private long nextEarlyNanos;
 
     /** How far the volume was read for a state that builds on no other; null while none is being read. */
     private volatile @Nullable JobProgress reading;
 
-    /** What a writer needs of its agent. */
-    interface Caller {
-        /** Returns the stores that this agent archives into, and that work. */
-        List<StoreWork> working();
-
-        /** Is called for each record that is read. It throws if the read has to end. */
-        void beat() throws FsException, IOException;
-
-        boolean isStopped();
+    /** Is called for each record that is read. It throws if the read has to end. */
+    @FunctionalInterface
+    interface Beat {
+        void run() throws FsException, IOException;
     }
 
     /**
@@ -74,33 +77,41 @@ final class StateWriter implements AutoCloseable {
     StateWriter(
             ArchiveContext context,
             StoreWork work,
-            Caller caller,
-            StoreSteps steps,
+            Beat beat,
+            UnsavedCopies unsaved,
             CommittedChanges changes,
             Catalog catalog,
             CatalogMark mark,
             @Nullable CatalogState base)
-            throws FsException, IOException {
+            throws FsException {
         this.context = context;
         this.volume = context.volume();
         this.work = work;
         this.store = work.store();
-        this.caller = caller;
-        this.steps = steps;
+        this.beat = beat;
+        this.unsaved = unsaved;
         this.changes = changes;
         this.begun = mark;
+        this.readNanos = context.clock().nanoTime();
+        this.nextEarlyNanos = readNanos - SHARE_NANOS;
         this.removals = new RemovalIndexer(catalog, volume.indexes()::directoriesAbove, context.clock());
         this.keeper = new CatalogKeeper(
                 catalog,
+                mark.history(),
+                base,
                 (afterSeq, visitor) -> changes.read(afterSeq, watched(visitor)),
                 context.clock(),
                 new FirstState(catalog, new WholeVolume()),
                 removals);
-        keeper.startIn(mark.history(), base);
     }
 
-    HistoryId history() {
-        return begun.history();
+    /** Returns whether another store has published a state, or begun a history, since this writer was made. */
+    boolean isOvertaken(CatalogMark mark) {
+        return !mark.history().equals(begun.history()) || mark.isAfter(begun.state()) && mark.isAfter(keeper.latest());
+    }
+
+    boolean hasFreshVersions() {
+        return !fresh.isEmpty();
     }
 
     /** Returns the state that the next one builds on; null if there is none, or nothing was read yet. */
@@ -113,9 +124,12 @@ final class StateWriter implements AutoCloseable {
         return keeper.costs();
     }
 
-    /** See {@link RemovalIndexer#shortfall}. */
+    /** Says why searches have to read more of the latest state than usual; empty if they do not. */
     String shortfall() {
-        return removals.shortfall();
+        return removals.shortfall().isEmpty()
+                ? ""
+                : "the latest state of the catalog does not list all removed names, so 'deleted', 'log' and 'undelete'"
+                        + " take longer: " + ShownText.of(removals.shortfall());
     }
 
     /** Says how far a state that builds on no other has got; empty if none is being read. */
@@ -124,83 +138,97 @@ final class StateWriter implements AutoCloseable {
         return first == null ? "" : first.text();
     }
 
+    /**
+     * Reads the changes soon after files were archived, so that a version which does not live until the next state is
+     * seen. It also reads now and then while such a version may end, or other agents may archive files.
+     */
+    void readEarly() throws FsException, IOException {
+        long start = context.clock().nanoTime();
+        boolean due = context.log().get(AgentCount.FILES_ARCHIVED) != archivedFiles
+                || start - readNanos >= EARLY_NANOS && (hasFreshVersions() || work.hasPeers());
+        if (due && start - nextEarlyNanos >= 0) {
+            CatalogKeeper.Read _ = read();
+            nextEarlyNanos = start - Math.min(start - nextEarlyNanos, SHARE_NANOS) + EARLY_SHARE * (readNanos - start);
+        }
+    }
+
     /** Reads the latest changes. It publishes the earlier ones first if an archived version in them has ended since. */
     CatalogKeeper.Read read() throws FsException, IOException {
-        if (unsaved.isEmpty()) {
-            for (StoreWork other : caller.working()) {
-                unsaved.put(
-                        other,
-                        new UnsavedFiles(
-                                other.store(),
-                                busyNames.computeIfAbsent(
-                                        other, _ -> other.archiver().busyNames(caller::isStopped))));
-            }
+        long archived = context.log().get(AgentCount.FILES_ARCHIVED);
+        if (archived != archivedFiles) {
+            archivedFiles = archived;
+            volume.sync();
         }
-        boolean apart = last == CatalogKeeper.Read.CHANGED && !fresh.isEmpty();
+        if (last == CatalogKeeper.Read.UNCHANGED) {
+            unsaved.begin();
+        }
+        long earlierSeq = keeper.seq();
+        boolean apart = last == CatalogKeeper.Read.CHANGED && hasFreshVersions();
         if (apart) {
             keeper.setAside();
         }
-        last = keeper.read();
-        if (fresh.needState(volume) && apart) {
+        CatalogKeeper.Read read = keeper.read();
+        if (read == CatalogKeeper.Read.WENT_BACK) {
+            begun.endHistory(volume, context.stores().host());
+            throw new IOException("the volume has gone back behind the latest state, so a new history begins");
+        }
+        boolean ended = fresh.needState(volume);
+        if (apart && ended && !hasLaterState(earlierSeq)) {
             prepare();
             begun.published(volume, store.id(), keeper.publishEarlier());
         } else if (apart) {
             keeper.joinEarlier();
         }
-        return last;
+        last = read;
+        readNanos = context.clock().nanoTime();
+        return read;
     }
 
-    /** Tells the archivers about the changed files that were read. Returns whether there are any. */
-    boolean hintUnsaved() {
-        unsaved.forEach((other, files) -> other.archiver().hint(files.changed()));
-        return unsaved.values().stream().anyMatch(files -> !files.changed().isEmpty());
-    }
-
-    /** Publishes what was read, unless that is nothing or not of one moment. */
-    void publish() throws FsException, IOException, InterruptedException {
-        if (last == CatalogKeeper.Read.CHANGED) {
-            saveBusyNames();
-            prepare();
-            begun.published(volume, store.id(), keeper.publish());
-            last = CatalogKeeper.Read.UNCHANGED;
-            fresh = new FreshVersions();
+    /** Publishes what was read, unless that is nothing. Returns false if it is not of one moment. */
+    boolean publish() throws FsException, IOException, InterruptedException {
+        if (last == CatalogKeeper.Read.CHANGED && hasLaterState(keeper.seq())) {
+            CatalogKeeper.Read _ = read();
         }
-        unsaved.clear();
+        if (last == CatalogKeeper.Read.INCOMPLETE) {
+            return false;
+        }
+        if (last == CatalogKeeper.Read.CHANGED) {
+            for (Map.Entry<Long, CatalogInode> inode : unsaved.saveBusyNames().entrySet()) {
+                keeper.replace(new CatalogRecord(
+                        inode.getKey(),
+                        CatalogRecord.Kind.INODE,
+                        0,
+                        inode.getValue().encode()));
+            }
+            prepare();
+            CatalogState _ = keeper.publish();
+            if (!shortfall().isEmpty()) {
+                context.log().info(store.location() + ": " + shortfall());
+            }
+        }
+        // An agent that was killed may have left a state that the mark does not name.
+        begun.published(volume, store.id(), Objects.requireNonNull(keeper.latest()));
+        last = CatalogKeeper.Read.UNCHANGED;
+        fresh = new FreshVersions();
+        return true;
+    }
+
+    /** Returns whether another store has published a later moment. A state of this one must not come after it. */
+    private boolean hasLaterState(long seq) throws FsException {
+        CatalogMark mark = CatalogMark.read(volume);
+        CatalogState marked = mark == null ? null : mark.state();
+        return marked != null && marked.seq() > seq;
     }
 
     private void prepare() throws FsException, IOException {
         work.history().confirm();
         CatalogMark mark = CatalogMark.read(volume);
-        if (mark == null || !mark.history().equals(history())) {
+        if (mark == null || !mark.history().equals(begun.history())) {
             throw new IOException("a new history of the volume has begun meanwhile");
         }
         if (mark.isAfter(keeper.latest())) {
             ExpectedStates.expectThrough(store.storage(), Objects.requireNonNull(mark.state()));
             keeper.skipStates();
-        }
-    }
-
-    /** Another store must not hold up the state, so its failures are left to its archiver. */
-    private void saveBusyNames() throws FsException, IOException, InterruptedException {
-        Map<Long, CatalogInode> saved = new ConcurrentSkipListMap<>();
-        for (Map.Entry<StoreWork, UnsavedFiles> other : unsaved.entrySet()) {
-            UnsavedFiles files = other.getValue();
-            if (other.getKey().equals(work) || !files.lacksCopies()) {
-                saved.putAll(files.saveBusyNames(saved));
-            } else if (steps.runOne(other.getKey().store(), caller::isStopped, _ -> {
-                        saved.putAll(files.saveBusyNames(saved));
-                        return true;
-                    })
-                    != null) {
-                busyNames.remove(other.getKey());
-            }
-        }
-        for (Map.Entry<Long, CatalogInode> inode : saved.entrySet()) {
-            keeper.replace(new CatalogRecord(
-                    inode.getKey(),
-                    CatalogRecord.Kind.INODE,
-                    0,
-                    inode.getValue().encode()));
         }
     }
 
@@ -218,9 +246,9 @@ final class StateWriter implements AutoCloseable {
 
     private CatalogSource.Visitor watched(CatalogSource.Visitor visitor) {
         return record -> {
-            caller.beat();
+            beat.run();
             CatalogInode inode = record.kind() == CatalogRecord.Kind.INODE ? CatalogInode.decode(record.value()) : null;
-            unsaved.values().forEach(files -> files.add(record, inode));
+            unsaved.files().forEach(files -> files.add(record, inode));
             if (inode != null && reading == null) {
                 fresh.add(record.ino(), inode);
             }
@@ -248,7 +276,7 @@ final class StateWriter implements AutoCloseable {
         public CommittedCatalog.Progress readRest(long seq, long firstIno, CatalogSource.Visitor visitor)
                 throws FsException, IOException {
             reading = new JobProgress(context.log(), context.clock());
-            unsaved.values().forEach(UnsavedFiles::expectWholeVolume);
+            unsaved.files().forEach(UnsavedFiles::expectWholeVolume);
             try {
                 return changes.readRest(seq, firstIno, watched(visitor));
             } finally {

@@ -17,6 +17,7 @@ import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.threads.Workers;
@@ -106,7 +107,7 @@ final class StoreTasks {
                 devices.states(store),
                 new StoreSteps(context.stores(), threads),
                 options.catalogMs(),
-                () -> all);
+                all);
     }
 
     ArchiveStore store() {
@@ -203,11 +204,16 @@ final class StoreTasks {
 
     private long keepCatalog() throws InterruptedException {
         threads.pause(options.catalogMs(), this::isHeld);
+        long archived = context.log().get(AgentCount.FILES_ARCHIVED);
         if (!threads.isEnding() && catalog.poll(this::awaitFlush, threads::isEnding)) {
             mergeDue = true;
             threads.wake();
         }
-        return isHeld() ? Math.min(CATALOG_POLL_MS, options.catalogMs()) : 0;
+        // Each pass of an archiver ends with a wake, so the new records are read at once.
+        threads.pause(
+                Math.min(CATALOG_POLL_MS, options.catalogMs()),
+                () -> context.log().get(AgentCount.FILES_ARCHIVED) != archived);
+        return 0;
     }
 
     private long merge() {
@@ -244,12 +250,15 @@ final class StoreTasks {
     }
 
     /**
-     * Sorts stores so that those in directories come first, because the first one writes the state that the others
-     * copy.
+     * Sorts stores so that the first one should write the state that the others copy: the one that has read versions
+     * which no state has yet, and else a directory.
      */
-    static List<StoreTasks> localFirst(List<StoreTasks> some) {
+    static List<StoreTasks> writerFirst(List<StoreTasks> some) {
+        List<StoreTasks> fresh =
+                some.stream().filter(tasks -> tasks.catalog.hasFreshVersions()).toList();
         return some.stream()
-                .sorted(Comparator.comparing(tasks -> tasks.store.storage().isRemote()))
+                .sorted(Comparator.comparing((StoreTasks tasks) -> !fresh.contains(tasks))
+                        .thenComparing(tasks -> tasks.store.storage().isRemote()))
                 .toList();
     }
 

@@ -150,6 +150,17 @@ final class StoreWork implements AutoCloseable {
                 && !roster.membership().others().claiming(role()).isEmpty();
     }
 
+    /** Whether the roster has other agents. Thread-safe. */
+    boolean hasPeers() {
+        return !roster.membership().others().agents().isEmpty();
+    }
+
+    /** Whether this or another agent of the roster has the role of archiving into any one store. Thread-safe. */
+    boolean isArchivedByAnyAgent(long id) {
+        return roster.membership().tenure(Role.archiving(id)) != null
+                || !roster.membership().others().claiming(Role.archiving(id)).isEmpty();
+    }
+
     /** Whether any other process archives into the store. Thread-safe. */
     boolean isOthers() {
         return lockedOut || isPeers();

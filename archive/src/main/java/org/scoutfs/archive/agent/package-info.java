@@ -1,11 +1,32 @@
 /**
  * The archive agent, {@code scoutfs archive run}. It works in sessions. A session lasts until the mount ends, the
- * settings of the volume change, or a missing store comes back.
+ * stores of the volume change, or a missing store comes back.
  *
  * <p>All long-running work runs as tasks in {@code SessionThreads.loop}. Each store has its own tasks and threads
- * ({@code StoreTasks}), so a store that hangs blocks only its own work. Releasing and staging serve all stores, and
- * reach them only through calls that time out. The code for stores with tape drives is behind {@code Devices}.
- * {@code SpaceWork} tracks the demand for free space, and the other tasks speed up while there is such a demand.
+ * ({@code StoreTasks}), so a store that hangs blocks only its own work. Releasing, staging and the upkeep serve all
+ * stores. They, and a task that needs another store, reach it only through calls that time out. The code for stores
+ * with tape drives is behind {@code Devices}. {@code SpaceWork} tracks the demand for free space, and the other tasks
+ * speed up while there is such a demand.
+ *
+ * <h2>The catalog</h2>
+ *
+ * <p>Only the agent that archives into a store adds states to it, in that store's {@code CatalogWork}. One store is the
+ * writer, and the others copy. The {@link org.scoutfs.archive.record.CatalogMark} of the volume is all that they share,
+ * so they may belong to different agents.
+ *
+ * <ul>
+ *   <li>{@code CatalogTurn} decides which store writes. The writer stays until it fails, loses its agent, or leaves
+ *       changes unsaved for an interval. A directory takes over from a bucket.
+ *   <li>{@code StateWriter} publishes a state once an interval. It reads the volume right after files were archived,
+ *       and publishes that read by itself if one of its {@code FreshVersions} ends before the next state.
+ *   <li>{@code UnsavedCopies} has the files of the next state archived first, in all stores.
+ *   <li>{@code StateCopier} copies the states of the other stores. A store that cannot get them writes for itself, and
+ *       has a gap until it can.
+ * </ul>
+ *
+ * <p>A version gets a state if it lives until the read that follows its record. That takes one commit and one read. It
+ * takes up to a second more amid a pass of the archiver, and longer if reads would take more than a twentieth of the
+ * time. The records that other hosts set are read within five seconds of their commit.
  */
 @NullMarked
 package org.scoutfs.archive.agent;

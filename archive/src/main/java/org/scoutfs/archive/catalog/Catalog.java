@@ -248,17 +248,6 @@ public final class Catalog {
         return states.publish(history, base, all, seq, unixSeconds);
     }
 
-    /**
-     * Publishes a state of the same moment with fewer segments, if this one has many: each segment makes reading
-     * slower. A merge of all segments also drops the inodes that no longer exist.
-     *
-     * @return the new state, or {@code state} if nothing was merged
-     */
-    public CatalogState merge(CatalogState state) throws FsException, IOException {
-        CatalogMerger.Merged merged = merger.merge(state, List.of(), _ -> {});
-        return merged == null ? state : merger.replace(state, merged);
-    }
-
     /** Returns the numbers of the states that this copy should have, and lacks. Agents and prune may run meanwhile. */
     public SortedMap<HistoryId, BitSet> missing() throws IOException {
         ExpectedStates expected = new ExpectedStates().add(storage);

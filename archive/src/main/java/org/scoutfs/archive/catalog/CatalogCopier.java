@@ -43,6 +43,7 @@ public final class CatalogCopier {
      * @param problems receives a message for each state of which no store has a sound copy
      */
     public void catchUp(List<Catalog> from, Consumer<String> problems) throws IOException {
+        known = List.of();
         ExpectedStates expected = new ExpectedStates().add(storage);
         NavigableSet<CatalogState> lacking = new TreeSet<>();
         for (Catalog other : from) {
@@ -82,11 +83,11 @@ public final class CatalogCopier {
     /**
      * Copies the few states that follow the latest one of this store, without listing all.
      *
-     * @return false if they are too many, or the other store does not show them all
+     * @return false if they are too many, this store has lost its own one, or the other store does not show them all
      */
     public boolean copyBetween(CatalogState own, CatalogState latest, Catalog from) throws IOException {
         int count = latest.number() - own.number();
-        if (!own.history().equals(latest.history()) || count > FEW) {
+        if (!own.history().equals(latest.history()) || count > FEW || !to.has(own)) {
             return false;
         }
         List<CatalogState> states = count == 1
@@ -94,13 +95,14 @@ public final class CatalogCopier {
                 : StoredStates.list(from.storage(), own.name()).stream()
                         .filter(state -> state.follows(own) && !state.follows(latest))
                         .toList();
+        if (states.size() < count) {
+            return false;
+        }
         for (CatalogState state : states) {
             copy(state, List.of(from), null);
         }
-        if (states.size() >= count) {
-            ExpectedStates.published(storage, latest);
-        }
-        return states.size() >= count;
+        ExpectedStates.published(storage, latest);
+        return true;
     }
 
     /**

@@ -21,9 +21,9 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 
 /**
- * Keeps the catalog up to date with a volume, while this process holds the store's lock. One thread calls
- * {@link #update} periodically. The same or another thread calls {@link #merge}, so that new states need not wait for a
- * long merge.
+ * Keeps the catalog up to date with a volume, while this process holds the store's lock. One thread calls {@link #read}
+ * and {@link #publish} periodically. The same or another thread calls {@link #merge}, so that new states need not wait
+ * for a long merge.
  */
 public final class CatalogKeeper implements AutoCloseable {
     /** The prefix of the marks that agents set on the root directory. These marks are left out of the catalog. */
@@ -35,8 +35,9 @@ public final class CatalogKeeper implements AutoCloseable {
     private final Catalog catalog;
     private final VolumeChanges changes;
     private final HostClock clock;
-    private final @Nullable FirstState first;
-    private final @Nullable RemovalIndexer removals;
+    private final HistoryId history;
+    private final FirstState first;
+    private final RemovalIndexer removals;
     private final RunDigests digests = new RunDigests();
     private final ReentrantLock publishing = new ReentrantLock();
     /**
@@ -52,7 +53,7 @@ public final class CatalogKeeper implements AutoCloseable {
     /** The same for the segments above those of a running merge. */
     private volatile @Nullable CatalogState needsNoMergeBeside;
 
-    private volatile Costs costs = new Costs(0, 0, 0, 0, 0);
+    private volatile Costs costs = Costs.NONE;
     private @Nullable CatalogUpdate open;
     private @Nullable CatalogRecord superBlock;
 
@@ -61,8 +62,6 @@ public final class CatalogKeeper implements AutoCloseable {
      * shows whether the root has changed in any other way.
      */
     private byte[] rootEssence = new byte[0];
-
-    private HistoryId history = new HistoryId(0, 0);
 
     /** The state to build on until this keeper has published one. */
     private volatile @Nullable CatalogState start;
@@ -76,38 +75,36 @@ public final class CatalogKeeper implements AutoCloseable {
     private long readSeconds;
     private boolean changed;
     private long seq;
-    private long states;
     private long records;
-    private long same;
     private long nanos;
 
     /**
      * What keeping the catalog has cost since the keeper was created.
      *
      * @param records the number of records written
-     * @param same the number of records that were read but had not changed
      * @param bytes the bytes written to the store, including those of merges
      * @param nanos the time that updates took to read the volume and write to the store
      */
-    public record Costs(long states, long records, long same, long bytes, long nanos) {}
-
-    /** Creates a keeper whose states have no {@link RemovalIndex}, and that reads the first one in one go. */
-    public CatalogKeeper(Catalog catalog, VolumeChanges changes, HostClock clock) {
-        this(catalog, changes, clock, null, null);
+    public record Costs(long records, long bytes, long nanos) {
+        public static final Costs NONE = new Costs(0, 0, 0);
     }
 
-    /** @param removals null if the volume cannot say where its directories are */
+    /** @param base the state to build on; null if the first one has to be written in full */
     public CatalogKeeper(
             Catalog catalog,
+            HistoryId history,
+            @Nullable CatalogState base,
             VolumeChanges changes,
             HostClock clock,
-            @Nullable FirstState first,
-            @Nullable RemovalIndexer removals) {
-        this.first = first;
-        this.removals = removals;
+            FirstState first,
+            RemovalIndexer removals) {
         this.catalog = catalog;
+        this.history = history;
+        this.start = base;
         this.changes = changes;
         this.clock = clock;
+        this.first = first;
+        this.removals = removals;
     }
 
     /** Returns the costs so far. Any thread may call it. */
@@ -120,15 +117,9 @@ public final class CatalogKeeper implements AutoCloseable {
         return latest;
     }
 
-    /**
-     * Says to which history the next state belongs, and on which state it builds.
-     *
-     * @param base null if the state has to be written in full
-     */
-    public void startIn(HistoryId next, @Nullable CatalogState base) throws IOException {
-        close();
-        history = next;
-        start = base;
+    /** Returns the seq up to which the volume was read. */
+    public long seq() {
+        return seq;
     }
 
     /** Says that another store has states after the {@link #latest} one, whose removed names are not known here. */
@@ -163,27 +154,18 @@ public final class CatalogKeeper implements AutoCloseable {
         earlier = null;
     }
 
-    /**
-     * Publishes a state with what has changed since the latest one. After a failure, the next call continues with what
-     * was already read.
-     *
-     * @return null if nothing has changed, or if the volume changes too fast to be read as of one moment; the next call
-     *     then continues
-     */
-    public @Nullable CatalogState update() throws FsException, IOException {
-        return read() == Read.CHANGED ? publish() : null;
-    }
-
     /** The result of reading the volume's changes. */
     public enum Read {
         UNCHANGED,
         /** There is a state to publish. */
         CHANGED,
         /** The volume changes so fast that it could not be read as of one moment. */
-        INCOMPLETE
+        INCOMPLETE,
+        /** The volume lacks changes that the latest state has, so no state may build on that one. */
+        WENT_BACK
     }
 
-    /** Reads the volume's changes, which is the first half of {@link #update}. It may be called repeatedly. */
+    /** Reads the volume's changes. It may be called repeatedly, and goes on with what was already read. */
     public Read read() throws FsException, IOException {
         long start = clock.nanoTime();
         try {
@@ -193,7 +175,7 @@ public final class CatalogKeeper implements AutoCloseable {
                 CatalogUpdate to = update;
                 CatalogSource.Visitor visitor = record -> addRecord(to, record);
                 CommittedCatalog.Progress progress;
-                if (first != null && latest == null && seq == 0) {
+                if (latest == null && seq == 0) {
                     // A read that begins again may drop the segments that the one before has written.
                     digests.clear();
                     progress = first.read(to, visitor);
@@ -201,7 +183,7 @@ public final class CatalogKeeper implements AutoCloseable {
                     progress = changes.read(seq, visitor);
                 }
                 if (Long.compareUnsigned(progress.seq(), seq) < 0) {
-                    throw new IOException("the volume has gone back behind the latest state");
+                    return Read.WENT_BACK;
                 }
                 seq = progress.seq();
                 if (progress.complete()) {
@@ -219,7 +201,7 @@ public final class CatalogKeeper implements AutoCloseable {
         Objects.requireNonNull(open).add(record);
     }
 
-    /** Publishes what was read as a new state, which is the second half of {@link #update}. */
+    /** Publishes what was read as a new state. */
     public CatalogState publish() throws FsException, IOException {
         long start = clock.nanoTime();
         try {
@@ -234,7 +216,7 @@ public final class CatalogKeeper implements AutoCloseable {
 
     private void updateCosts(long startNanos) {
         nanos += clock.nanoTime() - startNanos;
-        costs = new Costs(states, records, same, catalog.writtenBytes(), nanos);
+        costs = new Costs(records, catalog.writtenBytes(), nanos);
     }
 
     private CatalogUpdate begin() throws FsException, IOException {
@@ -305,25 +287,25 @@ public final class CatalogKeeper implements AutoCloseable {
             records++;
             changed |= !Arrays.equals(rootEssence, essence(inode));
             rootEssence = essence(inode);
-        } else if ((record.kind() == Kind.VOLUME || record.kind() == Kind.ENTRIES && record.value().length > 0)
-                && digests.isSame(record)) {
-            same++;
-        } else {
-            // A record of directory entries that is empty is added even if unchanged: a merge may have dropped it, and
-            // it may be needed again.
+        } else if (!mayBeLeftOut(record) || !digests.isSame(record)) {
             changed |= record.ino() != ROOT;
             update.add(record);
             records++;
         }
     }
 
+    /**
+     * An empty record of entries is added even if unchanged: a merge may have dropped it, and it may be needed again.
+     */
+    private static boolean mayBeLeftOut(CatalogRecord record) {
+        return record.kind() == Kind.VOLUME || record.kind() == Kind.ENTRIES && record.value().length > 0;
+    }
+
     private CatalogState publish(Earlier read) throws FsException, IOException {
         CatalogUpdate update = read.update;
         if (read.superBlock != null) {
             update.add(read.superBlock);
-            if (removals != null) {
-                removals.addTo(update, skipsStates ? null : latest, read.seq, read.superBlock);
-            }
+            removals.addTo(update, skipsStates ? null : latest, read.seq, read.superBlock);
         }
         CatalogState published;
         try {
@@ -341,10 +323,7 @@ public final class CatalogKeeper implements AutoCloseable {
         }
         update.close();
         skipsStates = false;
-        states++;
-        if (first != null) {
-            first.finish();
-        }
+        first.finish();
         return published;
     }
 

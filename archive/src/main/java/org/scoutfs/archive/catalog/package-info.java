@@ -1,21 +1,30 @@
 /**
- * Keeps the names and inodes of a volume in a store, as they were at many moments. They are written as they change, and
- * can be looked up one by one or read as a whole. {@link org.scoutfs.catalog} defines the catalog records;
- * {@link org.scoutfs.archive.storage.ObjectStorage} keeps the objects.
+ * Keeps the names and inodes of a volume as they were at many moments. They are written as they change, and can be
+ * looked up one by one or read as a whole. The volume has one catalog, and each store has a copy of it.
+ * {@link org.scoutfs.catalog} defines the records, and {@link org.scoutfs.archive.segment} the files that hold them.
  *
  * <pre>
- * catalog/states/TIME-NUMBER-SEQ-ID     a state: a moment, and the segments that together have all records of it, newest first
- * catalog/ended/TIME-NUMBER-SEQ-ID      a thinned state: its first segment has the inodes whose names have ended with it
- * catalog/segments/ID                   a segment: sorted records, those that have changed in some time; never written again
- * catalog/unfinished                    the segments of a complete state that is still being read (FirstState)
+ * catalog/histories/HISTORY/TIME-NUMBER-SEQ-ID   a state: a moment, and the segments that have its records, newest first
+ * catalog/segments/ID                            a segment: the sorted records that have changed in some time
+ * catalog/unfinished                             the segments of a complete state that is still being read (FirstState)
+ * catalog/rebuild                                asks the agent for a state that builds on no other
+ * expected/states, expected/last                 which states there should be (ExpectedStates)
  * </pre>
+ *
+ * <p>{@link org.scoutfs.archive.catalog.CatalogKeeper} writes the states into one store, and
+ * {@link org.scoutfs.archive.catalog.CatalogCopier} copies them to the others and repairs them.
+ * {@link org.scoutfs.archive.catalog.CatalogLookup} and {@link org.scoutfs.archive.catalog.PathHistory} read for users,
+ * and {@link org.scoutfs.archive.catalog.StateWalk} reads for the upkeep, which alone removes states and segments.
  *
  * <h2>What holds at any moment</h2>
  *
  * <ol>
- *   <li>A state is whole: its segments were durable before it was written, and stay while it is there.
- *   <li>States do not depend on each other. Two agents that publish at once make two states, each with all that its own
- *       agent has seen.
+ *   <li>States and segments never change, and have the same names in all stores. So any copy can replace another.
+ *   <li>A state is whole: its segments were durable in the store before it was written, and stay while it is there.
+ *   <li>Within a history, an inode number means one file, and the states have consecutive numbers. A number that no
+ *       store has, and that prune has not dropped, is a lost state.
+ *   <li>States do not depend on each other. Two agents that publish at once make two states with one number, each with
+ *       all that its own agent has seen.
  *   <li>If several segments have a record with the same key, the newest segment counts. A merge combines the newest
  *       segments of a state into one, and publishes a new state with it.
  *   <li>An inode exists if an entry leads to it from inode 1. All others are left out when a state is read, and when
@@ -23,18 +32,19 @@
  *   <li>No record is used before its checksum was verified.
  * </ol>
  *
- * <p>{@link org.scoutfs.archive.catalog.CatalogPruner} removes states first, lists the remaining ones again, and then
- * removes the segments that none of them refers to and that are older than a day. After publishing a state, an agent
- * checks whether its base state still exists. If it does, prune will see the new state; if not, the new state is
- * withdrawn. Prune removes the segments of a killed agent in the same way.
+ * <p>Prune removes states before their segments. After publishing a state, an agent checks whether its base state and
+ * its new segment still exist. If not, the new state is withdrawn.
+ *
+ * <p>The catalogs that stores once wrote for themselves appear as histories with the id of their store. Only these have
+ * thinned states, whose first segment has the inodes that have ended with them.
  *
  * <h2>A state</h2>
  *
  * <pre>
  * scoutfs-catalog-state 1
- * catalog/states/001798000000-0000002a-00000000000003e8-00f1e2d3c4b5a697     its own name: Unix time, number, seq and id
- * 00f1e2d3c4b5a697 52311 1250 312400                                         id, bytes, records, bytes without compression; a line for each segment
- * crc32c 0a1b2c3d                                                            of all lines before
+ * catalog/histories/HISTORY/TIME-NUMBER-SEQ-ID   its own name
+ * 00f1e2d3c4b5a697 52311 1250 312400             id, bytes, records, bytes without compression; a line for each segment
+ * crc32c 0a1b2c3d                                of all lines before
  * </pre>
  *
  * <h2>The index of removals</h2>

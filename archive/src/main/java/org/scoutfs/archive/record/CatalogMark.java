@@ -94,12 +94,11 @@ public record CatalogMark(
     }
 
     /**
-     * Makes a store the writer, or none, unless the mark has changed since it was read. Returns the mark as it is then.
+     * Makes a store the writer, or none. Returns false, and changes nothing, if the mark has changed since it was read.
      */
-    public CatalogMark withWriter(Volume volume, long store) throws FsException {
-        return change(
-                volume,
-                now -> now == null || equals(now) ? new CatalogMark(history, repair, store, beat + 1, state) : now);
+    public boolean setWriter(Volume volume, long store) throws FsException {
+        CatalogMark next = new CatalogMark(history, repair, store, beat + 1, state);
+        return change(volume, now -> now == null || equals(now) ? next : now).equals(next);
     }
 
     /** Notes that a store has published a state, unless another one is further. */
@@ -116,29 +115,37 @@ public record CatalogMark(
      * before the store gets a new token, and before its states are copied.
      */
     public static CatalogMark follow(Volume volume, ArchiveStore store, Host host) throws FsException, IOException {
-        String repair = History.repair(volume);
         CatalogMark mark = read(volume);
-        boolean goesOn = mark != null && mark.repair.equals(repair);
+        boolean goesOn = mark != null && mark.repair.equals(History.repair(volume));
         if (mark != null && goesOn && History.whyBroken(volume, store) == null) {
             return mark;
         }
-        Catalog catalog = Catalog.of(store, host);
-        CatalogState last = catalog.latest();
-        if (mark != null
-                && goesOn
-                && (last == null || last.equals(mark.state) || last.history().compareTo(mark.history) < 0)) {
+        CatalogState last = Catalog.of(store, host).latest();
+        if (mark != null && goesOn && (last == null || mark.allows(last, History.confirmedSeq(volume, store)))) {
             return mark;
         }
-        if (mark != null
-                && goesOn
-                && last != null
-                && mark.isAfter(last)
-                && last.seq() <= Objects.requireNonNull(mark.state).seq()) {
-            // The store has gone back, unless the volume did so while the store was away. No state may build on its
-            // own.
-            catalog.requestRebuild();
-            return mark;
-        }
+        return begin(volume, mark, last, host) ? Objects.requireNonNull(read(volume)) : follow(volume, store, host);
+    }
+
+    /**
+     * Returns whether this history may go on, although a store with this latest state lacks the volume's token. Then
+     * either the store has gone back, or the volume did so while the store was away. In the first case, the volume has
+     * got a token for the store after that state was read.
+     */
+    private boolean allows(CatalogState last, long confirmedSeq) {
+        return last.history().compareTo(history) < 0
+                || last.equals(state)
+                || isAfter(last) && last.seq() <= confirmedSeq;
+    }
+
+    /** Begins a new history, unless another process has ended this one. */
+    public void endHistory(Volume volume, Host host) throws FsException {
+        boolean _ = begin(volume, this, null, host);
+    }
+
+    /** Begins a history after those of a mark and a state. Returns false if another process was faster. */
+    private static boolean begin(Volume volume, @Nullable CatalogMark mark, @Nullable CatalogState last, Host host)
+            throws FsException {
         HistoryId next = HistoryId.after(
                 Stream.concat(
                                 Stream.ofNullable(mark).map(CatalogMark::history),
@@ -146,9 +153,8 @@ public record CatalogMark(
                         .max(Comparator.naturalOrder())
                         .orElse(null),
                 host);
-        CatalogMark begun = new CatalogMark(next, repair, 0, 0, null);
-        CatalogMark result =
-                change(volume, now -> now == null || mark != null && now.history.equals(mark.history) ? begun : now);
-        return result.equals(begun) ? result : follow(volume, store, host);
+        CatalogMark begun = new CatalogMark(next, History.repair(volume), 0, 0, null);
+        return change(volume, now -> now == null || mark != null && now.history.equals(mark.history) ? begun : now)
+                .equals(begun);
     }
 }

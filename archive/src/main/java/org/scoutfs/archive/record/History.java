@@ -150,7 +150,13 @@ public final class History {
         boolean follows = stored == null
                 ? Long.compareUnsigned(store.position().seq(), volume.stableSeq()) <= 0
                 : tokens.contains(stored.token());
-        return follows ? null : "the volume went back to a snapshot, or was restored";
+        if (follows) {
+            return null;
+        }
+        long storedSeq = stored == null ? -1 : seqOf(stored.token());
+        return storedSeq >= 0 && storedSeq < confirmedSeq(volume, store)
+                ? "the store went back in time"
+                : "the volume went back to a snapshot, or was restored";
     }
 
     /**
@@ -220,6 +226,17 @@ public final class History {
     static boolean hasToken(Volume volume, long store, String token) throws FsException {
         return tokens(rootAttribute(volume, TOKENS + HexFormat.of().toHexDigits(store)))
                 .contains(token);
+    }
+
+    /** Returns the seq up to which the volume had come when it got its latest token for a store; -1 if it has none. */
+    static long confirmedSeq(Volume volume, ArchiveStore store) throws FsException {
+        List<String> tokens = tokens(rootAttribute(volume, attribute(store)));
+        return tokens.isEmpty() ? -1 : seqOf(tokens.getFirst());
+    }
+
+    private static long seqOf(String token) {
+        Matcher parts = TOKEN.matcher(token);
+        return parts.matches() ? Long.parseLong(parts.group(1)) : -1;
     }
 
     private static String attribute(ArchiveStore store) {

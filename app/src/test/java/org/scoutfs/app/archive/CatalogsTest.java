@@ -13,7 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.pool.Catalogs;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.restore.Handover;
@@ -170,8 +172,9 @@ class CatalogsTest {
         states.stores.remove(two);
         states.create("/gone", "12345").archive(one);
         states.publish();
+        // The second store has only a later state, as after a rebuild from its cartridges.
         states.stores.set(0, two);
-        states.remove("/gone");
+        states.goBack();
         states.publish();
 
         InProcess.Result result = run("log", "/gone");
@@ -192,13 +195,18 @@ class CatalogsTest {
     }
 
     @Test
-    void aStoreThatWasBehindDoesNotLookNewAfterARestore() throws FsException, IOException {
+    void aRestoreGivesTheSameNewStateToAStoreThatWasBehind() throws FsException, IOException {
         states.seconds = 1_000_000_000;
         leaveFirstBehind();
         CatalogState restored = WrittenStates.catalog(two).latest();
         try (Host host = Host.system()) {
-            Handover.giveToRestored(host, two, restored, 78);
-            Handover.giveToRestored(host, one, restored, 78);
+            List<Catalog> all = List.of(WrittenStates.catalog(one), WrittenStates.catalog(two));
+            for (ArchiveStore store : List.of(one, two)) {
+                Handover.giveToRestored(host, store, restored, new HistoryId(2, 0), all, 78);
+            }
+            assertThat(all.getFirst().latest())
+                    .isNotEqualTo(restored)
+                    .isEqualTo(all.getLast().latest());
         }
         assertNewestIsUsed();
     }

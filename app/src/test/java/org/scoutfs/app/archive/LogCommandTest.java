@@ -16,6 +16,7 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
+import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -76,12 +77,12 @@ class LogCommandTest {
         List<CatalogEntries.Entry> entries = name.length == 0
                 ? List.of()
                 : List.of(new CatalogEntries.Entry(2 + change, 2000, DirentType.REGULAR.code(), name));
-        try (CatalogUpdate update = catalog.update(latest)) {
+        try (CatalogUpdate update = catalog.update(TestCatalogs.HISTORY, latest)) {
             List<CatalogInode.Run> runs = List.of(new CatalogInode.Run(0, 1));
             update.add(new CatalogRecord(1, Kind.INODE, 0, new CatalogInode(root, List.of(), null, runs).encode(2)));
             update.add(new CatalogRecord(1, Kind.ENTRIES, 0, new CatalogEntries(entries).encode()));
             update.add(new CatalogRecord(2000, Kind.INODE, 0, new CatalogInode(file, xattrs, null, null).encode(2)));
-            latest = catalog.merge(update.publish(states, TIME + 60 * states));
+            latest = TestCatalogs.merge(catalog, update.publish(states, TIME + 60 * states));
         }
     }
 

@@ -18,7 +18,9 @@ import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.review.ReviewPosition;
 import org.scoutfs.archive.rules.Rules;
 import org.scoutfs.archive.rules.StoredRules;
+import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.volume.EmbeddedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.computed.Namespace;
@@ -34,9 +36,9 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.Vfs;
 
 /**
- * A day of a real agent with rules and release ages, whose store and review are up to date with a computed volume. Its
- * clock runs faster than that of the mounts, and it polls once a minute. Each hour files are written under each rule;
- * at noon a directory is moved to another rule, and in the evening the rules change.
+ * A day of a real agent with rules and release ages, whose store, review and verification are up to date with a
+ * computed volume. Its clock runs faster than that of the mounts, and it polls once a minute. Each hour files are
+ * written under each rule; at noon a directory is moved to another rule, and in the evening the rules change.
  */
 final class AgentDay {
     private static final int RATE = 200;
@@ -77,6 +79,10 @@ final class AgentDay {
 
     private void prepare(TwoMounts mounts, Namespace names) throws Exception {
         root = AgentMinute.makeStore(stores, mounts, names);
+        // The daily verification reads all files by design, so it does not become due.
+        long noon = mounts.host().clock().wallTime().seconds() + TimeUnit.HOURS.toSeconds(HOURS / 2);
+        new VerifyState(noon, new VerifyState.Round(noon), 0, null, "", null, new VerifyState.Pace(0, 0, 0))
+                .write(new DirectoryStorage(root, 1));
         Volume volume = volume(mounts);
         new ReviewPosition(new SeqEntry(names.lastSeq() + 1, 0), Rules.NONE.id(), 0).write(volume, volume.indexes());
     }

@@ -11,9 +11,12 @@ import org.scoutfs.archive.SameThread;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
+import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
+import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.stage.ProgramRecalls;
@@ -76,9 +79,12 @@ public final class AgentMinute {
         TestStores.createPacked(root, 1, mounts.client().fsid());
         HostClock clock = mounts.host().clock();
         try (ArchiveStore store = ArchiveStore.open(root, 1);
-                CatalogUpdate update = new Catalog(store.storage()).update(null)) {
+                CatalogUpdate update = new Catalog(store.storage()).update(TestCatalogs.HISTORY, null)) {
             store.savePosition(new StorePosition(names.lastSeq(), -2L, new TreeSet<>()));
-            update.publish(names.lastSeq(), clock.wallTime().seconds());
+            CatalogState state =
+                    update.publish(names.lastSeq(), clock.wallTime().seconds());
+            Volume volume = new EmbeddedVolume(mounts.host(), mounts.client(), mounts::newView);
+            new CatalogMark(state.history(), "none", store.id(), 0, null).published(volume, store.id(), state);
         }
         return root;
     }
@@ -99,7 +105,13 @@ public final class AgentMinute {
         try (store;
                 StoreWork work =
                         new StoreWork(staging.context(), store, roster, history, archiver, StateListener.NONE);
-                CatalogWork catalog = new CatalogWork(staging.context(), work, StateListener.NONE)) {
+                CatalogWork catalog = new CatalogWork(
+                        staging.context(),
+                        work,
+                        StateListener.NONE,
+                        new StoreSteps(staging.context().stores(), session),
+                        MINUTE_MS,
+                        List.of())) {
             StoreReport report = new StoreReport(volume, store, work, catalog::status, options, clock, log);
             ProgramRecalls stager = new ProgramRecalls(TestContexts.queue(staging, threads), true);
             roster.add(work);
@@ -112,8 +124,8 @@ public final class AgentMinute {
                     work.pass(false);
                     volume.space();
                 }
-                if (ms == 0) {
-                    catalog.addState(() -> work.pass(true), () -> false);
+                if (ms % ROSTER_MS == 0) {
+                    catalog.poll(() -> work.pass(true), () -> false);
                 }
                 if (ms % STATUS_MS == 0) {
                     report.save();

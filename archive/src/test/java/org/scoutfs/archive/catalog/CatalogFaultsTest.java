@@ -39,11 +39,11 @@ class CatalogFaultsTest {
     private void work(Catalog catalog, ModelVolume volume, int rounds) throws FsException, IOException {
         @Nullable CatalogState latest = catalog.latest();
         for (int i = 0; i < rounds; i++) {
-            clock.seconds += Retention.DAY / 2;
+            clock.seconds += CatalogFixture.DAY / 2;
             volume.change(20);
             expectedBySeq.put(volume.seq, volume.records());
-            latest = catalog.merge(clock.publish(catalog, volume, latest));
-            clock.prune(catalog, 3 * Retention.DAY, false);
+            latest = TestCatalogs.merge(catalog, clock.publish(catalog, volume, latest));
+            clock.prune(catalog, 3 * CatalogFixture.DAY);
         }
     }
 
@@ -68,35 +68,12 @@ class CatalogFaultsTest {
     }
 
     @Test
-    void whatAKilledAgentHasLeftIsRemovedAfterADay() throws FsException, IOException {
-        MemoryStorage storage = new MemoryStorage(() -> clock.seconds);
-        Catalog catalog = clock.catalog(storage, SEED);
-        ModelVolume volume = new ModelVolume(new Random(SEED));
-        work(catalog, volume, 1);
-        List<String> before = List.copyOf(storage.objects.keySet());
-        MemoryStorage killed = new MemoryStorage(storage);
-        killed.failAfter(7);
-        assertThatThrownBy(() -> work(clock.catalog(killed, SEED + 1), volume, 1))
-                .hasMessageContaining("killed");
-        assertThat(storage.objects).hasSize(before.size() + 1);
-
-        clock.seconds += Retention.DAY;
-        assertThat(clock.prune(catalog, Long.MAX_VALUE, false).segments()).isEmpty();
-        clock.seconds++;
-        Pruned pruned = clock.prune(catalog, Long.MAX_VALUE, false);
-        assertThat(pruned.segments()).hasSize(1);
-        assertThat(pruned.bytes()).isPositive();
-        assertThat(storage.objects.keySet()).containsExactlyElementsOf(before);
-    }
-
-    @Test
     void damagedBytesAreToldAndNeverTakenForRecords() throws FsException, IOException {
         MemoryStorage storage = new MemoryStorage(() -> clock.seconds);
         Catalog catalog = clock.catalog(storage, SEED);
         work(catalog, new ModelVolume(new Random(SEED)), 7);
         // leaves no segment that no state needs
-        clock.seconds += 2 * Retention.DAY;
-        clock.prune(catalog, Long.MAX_VALUE, false);
+        clock.prune(catalog, Long.MAX_VALUE);
         Random random = new Random(SEED);
         int reported = 0;
         for (String name : storage.objects.keySet().stream()
@@ -177,12 +154,12 @@ class CatalogFaultsTest {
         for (int i = 0; i < 20; i++) {
             volume.change(10);
             expectedBySeq.put(volume.seq, volume.records());
-            ofOne = one.merge(clock.publish(one, volume, ofOne));
+            ofOne = TestCatalogs.merge(one, clock.publish(one, volume, ofOne));
             if (i % 3 == 0) {
                 volume.change(10);
                 expectedBySeq.put(volume.seq, volume.records());
             }
-            ofOther = other.merge(clock.publish(other, volume, ofOther));
+            ofOther = TestCatalogs.merge(other, clock.publish(other, volume, ofOther));
             published.addAll(List.of(ofOne, ofOther));
         }
         assertThat(one.states()).containsAll(published);
@@ -196,7 +173,7 @@ class CatalogFaultsTest {
         work(catalog, volume, 1);
         CatalogState old = catalog.latest();
         assertThat(old).isNotNull();
-        try (CatalogUpdate update = catalog.update(old)) {
+        try (CatalogUpdate update = catalog.update(old.history(), old)) {
             volume.read(old.seq(), update::add);
             work(catalog, volume, 20);
             List<CatalogState> states = catalog.states();

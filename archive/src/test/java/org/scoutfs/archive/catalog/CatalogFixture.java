@@ -1,8 +1,14 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
@@ -11,7 +17,12 @@ import org.scoutfs.host.WallTime;
 
 /** A clock that stands, and what tests of catalogs do again and again. */
 final class CatalogFixture implements HostClock {
+    static final long DAY = TimeUnit.DAYS.toSeconds(1);
+
     long seconds = 1_800_000_000;
+
+    /** The history of a state that builds on no other. */
+    HistoryId history = TestCatalogs.HISTORY;
 
     Catalog catalog(ObjectStorage storage, long seed) {
         return new Catalog(storage, new Random(seed)::nextLong);
@@ -20,16 +31,26 @@ final class CatalogFixture implements HostClock {
     /** Publishes what has changed since a state. */
     CatalogState publish(Catalog catalog, ModelVolume volume, @Nullable CatalogState base)
             throws FsException, IOException {
-        try (CatalogUpdate update = new CatalogUpdate(catalog, base, 20_000)) {
+        try (CatalogUpdate update = new CatalogUpdate(catalog, base == null ? history : base.history(), base, 20_000)) {
             volume.read(base == null ? 0 : base.seq(), update::add);
             return update.publish(volume.seq, seconds);
         }
     }
 
-    Pruned prune(Catalog catalog, long keepSeconds, boolean dryRun) throws IOException {
-        CatalogPruner pruner = catalog.pruner(seconds, dryRun);
-        pruner.removeStates(keepSeconds);
-        return pruner.removeSegments();
+    /** Removes the earlier states that are older than some seconds, and then the segments that no state has. */
+    void prune(Catalog catalog, long keepSeconds) throws IOException {
+        List<CatalogState> states = catalog.states();
+        Set<String> needed = new HashSet<>();
+        for (CatalogState state : states) {
+            if (seconds - state.unixSeconds() > keepSeconds && !state.equals(states.getLast())) {
+                StateObjects.delete(catalog.storage(), List.of(state));
+            } else {
+                catalog.storedStates().segments(state).forEach(segment -> needed.add(segment.name()));
+            }
+        }
+        List<String> spare = new ArrayList<>();
+        catalog.storage().forEach(Segment.FOLDER, object -> needed.contains(object.name()) || spare.add(object.name()));
+        catalog.storage().delete(spare);
     }
 
     @Override

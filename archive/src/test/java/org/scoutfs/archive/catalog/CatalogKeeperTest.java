@@ -42,13 +42,13 @@ class CatalogKeeperTest {
             return new CommittedCatalog.Progress(progress.seq(), false);
         };
         MemoryStorage unsteady = new MemoryStorage(storage);
-        try (CatalogKeeper keeper = new CatalogKeeper(clock.catalog(unsteady, 2), moving, clock)) {
+        try (CatalogKeeper keeper = TestCatalogs.keeper(clock.catalog(unsteady, 2), moving, clock)) {
             for (int i = 0; i < 300; i++) {
                 clock.seconds += 60;
                 volume.change(random.nextInt(10));
                 unsteady.failAfter(random.nextInt(3) == 0 ? random.nextInt(12) : Long.MAX_VALUE);
                 try {
-                    if (keeper.update() != null) {
+                    if (TestCatalogs.update(keeper) != null) {
                         check(volume);
                     }
                     keeper.merge();
@@ -58,9 +58,9 @@ class CatalogKeeperTest {
             }
             unsteady.failAfter(Long.MAX_VALUE);
             volume.change(3);
-            assertThat(keeper.update()).isNotNull();
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
             check(volume);
-            assertThat(keeper.costs().same()).isPositive();
+
             assertThat(keeper.costs().bytes()).isPositive();
         }
     }
@@ -72,16 +72,16 @@ class CatalogKeeperTest {
             visitor.record(new CatalogRecord(0, CatalogRecord.Kind.VOLUME, 1, new byte[0]));
             return new CommittedCatalog.Progress(++seq[0], true);
         };
-        try (CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
-            assertThat(keeper.update()).isNotNull();
-            assertThat(keeper.update()).isNull();
+        try (CatalogKeeper keeper = TestCatalogs.keeper(catalog, changes, clock)) {
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
+            assertThat(TestCatalogs.update(keeper)).isNull();
         }
     }
 
     @Test
     void aStateIsReadOnlyOnceToDecideOnAMerge() throws FsException, IOException {
-        try (CatalogKeeper keeper = new CatalogKeeper(catalog, new ModelVolume(new Random(1)), clock)) {
-            assertThat(keeper.update()).isNotNull();
+        try (CatalogKeeper keeper = TestCatalogs.keeper(catalog, new ModelVolume(new Random(1)), clock)) {
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
             keeper.merge();
             long calls = storage.calls;
             keeper.merge();
@@ -99,44 +99,43 @@ class CatalogKeeperTest {
             }
             return new CommittedCatalog.Progress(seq[0], true);
         };
-        try (CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
+        try (CatalogKeeper keeper = TestCatalogs.keeper(catalog, changes, clock)) {
             given.add(new CatalogRecord(0, Kind.VOLUME, 0, new byte[10]));
             given.add(new CatalogRecord(2, Kind.ENTRIES, 0, new byte[10]));
             given.add(new CatalogRecord(2, Kind.ENTRIES, 1, new byte[10]));
-            assertThat(keeper.update()).isNotNull();
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
             assertThat(keeper.costs().records()).isEqualTo(2);
             given.set(0, new CatalogRecord(0, Kind.VOLUME, 0, new byte[] {1}));
-            assertThat(keeper.update())
+            assertThat(TestCatalogs.update(keeper))
                     .as("only the super block is another one")
                     .isNull();
             given.set(2, new CatalogRecord(2, Kind.ENTRIES, 1, new byte[11]));
-            assertThat(keeper.update()).isNotNull();
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
             assertThat(keeper.costs().records()).isEqualTo(3);
-            assertThat(keeper.costs().same()).isEqualTo(3);
         }
     }
 
     @Test
-    void beginsAgainIfItsStateWasPruned() throws FsException, IOException {
+    void buildsOnNoStateThatWasPruned() throws FsException, IOException {
         ModelVolume volume = new ModelVolume(new Random(5));
-        try (CatalogKeeper keeper = new CatalogKeeper(catalog, volume, clock);
-                CatalogKeeper other = new CatalogKeeper(clock.catalog(storage, 7), volume, clock)) {
-            keeper.update();
+        try (CatalogKeeper keeper = TestCatalogs.keeper(catalog, volume, clock)) {
+            TestCatalogs.update(keeper);
             for (int i = 0; i < 5; i++) {
-                clock.seconds += Retention.DAY;
+                clock.seconds += CatalogFixture.DAY;
                 volume.change(10);
-                other.update();
+                clock.publish(catalog, volume, catalog.latest());
             }
-            clock.prune(catalog, Retention.DAY, false);
+            clock.prune(catalog, CatalogFixture.DAY);
             volume.change(10);
-            assertThatThrownBy(keeper::update).hasMessageContaining("begin again with the latest state");
-            assertThat(keeper.update()).isNotNull();
+            assertThatThrownBy(() -> TestCatalogs.update(keeper))
+                    .hasMessageContaining("begin again with the latest state");
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
             check(volume);
         }
     }
 
     @Test
-    void beginsAnewIfTheVolumeWasSetBack() throws FsException, IOException {
+    void buildsOnNoStateThatIsAheadOfTheVolume() throws FsException, IOException {
         ModelVolume first = new ModelVolume(new Random(5));
         // as if a copy of the metadata had been brought back: it goes on in another way
         ModelVolume second = new ModelVolume(new Random(5));
@@ -144,20 +143,16 @@ class CatalogKeeperTest {
         second.change(50);
         VolumeChanges[] volume = {first};
         VolumeChanges changes = (afterSeq, visitor) -> volume[0].read(afterSeq > second.seq ? 0 : afterSeq, visitor);
-        try (CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
+        try (CatalogKeeper keeper = TestCatalogs.keeper(catalog, changes, clock)) {
             for (int i = 0; i < 20; i++) {
                 first.change(10);
-                keeper.update();
+                TestCatalogs.update(keeper);
                 keeper.merge();
             }
             check(first);
             second.change(20);
             volume[0] = second;
-            keeper.update();
-            check(second);
-            second.change(20);
-            keeper.update();
-            check(second);
+            assertThat(keeper.read()).isEqualTo(CatalogKeeper.Read.WENT_BACK);
         }
     }
 
@@ -168,20 +163,20 @@ class CatalogKeeperTest {
         lost.change(100);
         made.change(100);
         CatalogState early;
-        try (CatalogKeeper keeper = new CatalogKeeper(catalog, lost, clock)) {
-            early = keeper.update();
+        try (CatalogKeeper keeper = TestCatalogs.keeper(catalog, lost, clock)) {
+            early = TestCatalogs.update(keeper);
             assertThat(early).isNotNull();
             lost.change(50);
-            assertThat(keeper.update()).isNotNull();
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
         }
-        CatalogState renewed = catalog.republish(early);
+        CatalogState renewed = catalog.republish(early, new HistoryId(2, 0), 0, clock.seconds);
         assertThat(catalog.latest()).isEqualTo(renewed);
         check(made);
         // it may have come further than the lost one ever did
         made.seq = lost.seq + 10;
         made.change(5);
-        try (CatalogKeeper keeper = new CatalogKeeper(catalog, made, clock)) {
-            assertThat(keeper.update()).isNotNull();
+        try (CatalogKeeper keeper = TestCatalogs.keeper(catalog, made, clock)) {
+            assertThat(TestCatalogs.update(keeper)).isNotNull();
             check(made);
         }
     }

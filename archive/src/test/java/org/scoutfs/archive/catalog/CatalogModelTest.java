@@ -39,13 +39,11 @@ class CatalogModelTest {
             latest = clock.publish(catalog, volume, latest);
             expected.put(latest, volume.records());
             if (random.nextInt(3) > 0) {
-                latest = catalog.merge(latest);
+                latest = TestCatalogs.merge(catalog, latest);
                 expected.put(latest, volume.records());
             }
             if (random.nextInt(10) == 0) {
-                Pruned said = clock.prune(catalog, 10 * Retention.DAY, true);
-                assertThat(clock.prune(catalog, 10 * Retention.DAY, false)).isEqualTo(said);
-                assertThat(catalog.states()).noneMatch(said.states()::contains);
+                clock.prune(catalog, 10 * CatalogFixture.DAY);
                 checkAll(catalog, expected);
             }
         }
@@ -62,7 +60,7 @@ class CatalogModelTest {
         CatalogState latest = null;
         for (int round = 0; round < 30; round++) {
             volume.change(50);
-            latest = catalog.merge(clock.publish(catalog, volume, latest));
+            latest = TestCatalogs.merge(catalog, clock.publish(catalog, volume, latest));
         }
         CatalogLookup lookup = catalog.lookup(latest);
         for (List<byte[]> path : volume.paths()) {

@@ -2,10 +2,8 @@ package org.scoutfs.archive.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,20 +32,5 @@ class InodeSetTest {
             Long next = model.ceiling(from);
             assertThat(set.next(from)).isEqualTo(next == null ? 0 : next);
         }
-    }
-
-    @Test
-    void aCopyIsIndependent() {
-        List<Long> inos = List.of(1L, 1L << 20, 1L << 40);
-        InodeSet set = new InodeSet();
-        for (long ino : inos) {
-            assertThat(set.add(ino)).isTrue();
-        }
-
-        InodeSet copy = set.copy();
-        inos.forEach(set::remove);
-
-        assertThat(copy.list(0, 10)).isEqualTo(inos);
-        assertThat(set.list(0, 10)).isEmpty();
     }
 }

@@ -9,16 +9,21 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;
@@ -64,10 +69,15 @@ class LargeCatalogTest {
         CatalogState run() throws Exception {
             v.volume.sync();
             try (changes;
-                    CatalogKeeper keeper =
-                            new CatalogKeeper(catalog, changes, v.clock(), new FirstState(catalog, this, 20), null)) {
-                keeper.startAt(Integer.MAX_VALUE);
-                return Objects.requireNonNull(keeper.update());
+                    CatalogKeeper keeper = new CatalogKeeper(
+                            catalog,
+                            TestCatalogs.HISTORY,
+                            null,
+                            changes,
+                            v.clock(),
+                            new FirstState(catalog, this, 20),
+                            new RemovalIndexer(catalog, _ -> Set.of(), v.clock()))) {
+                return Objects.requireNonNull(TestCatalogs.update(keeper));
             }
         }
 
@@ -154,8 +164,15 @@ class LargeCatalogTest {
             }
             awaitStable();
             assertThatThrownBy(new Agent("one", 170)::run).hasMessage("killed");
-            assertThat(catalog.pruner(Long.MAX_VALUE, false).removeSegments().segments())
-                    .isEmpty();
+            List<Segment> written = catalog.unfinishedSegments();
+            assertThat(written).isNotEmpty();
+            for (Segment segment : written) {
+                Files.setLastModifiedTime(f.path(A).resolve(segment.name()), FileTime.fromMillis(0));
+            }
+            f.add(A);
+            ArchiveContext context = f.context();
+            TestUpkeep.prune(context, context.stores().all().getFirst(), TestUpkeep.now());
+            assertThat(written).allMatch(segment -> Files.exists(f.path(A).resolve(segment.name())));
             v.vfs.unlink(CALLER, Vfs.ROOT_INO, NameText.encode("f3"));
             v.move("/f4", "/moved");
             v.create("/new", 0);
@@ -181,7 +198,7 @@ class LargeCatalogTest {
             }
             int[] parts = {0};
             try (CommittedChanges changes = Objects.requireNonNull(v.volume.changes());
-                    CatalogKeeper keeper = new CatalogKeeper(
+                    CatalogKeeper keeper = TestCatalogs.keeper(
                             catalog,
                             (seq, visitor) -> changes.read(seq, record -> {
                                 parts[0] += record.ino() == wide && record.kind() == CatalogRecord.Kind.ENTRIES ? 1 : 0;
@@ -197,7 +214,7 @@ class LargeCatalogTest {
                     }
                     awaitStable();
                     parts[0] = 0;
-                    CatalogState state = Objects.requireNonNull(keeper.update());
+                    CatalogState state = Objects.requireNonNull(TestCatalogs.update(keeper));
                     assertThat(parts[0] > 2).as("round %d", round).isEqualTo(round == 0 || removes);
                     assertThat(records(state)).isEqualTo(recordsOfVolume());
                 }
@@ -206,7 +223,7 @@ class LargeCatalogTest {
     }
 
     private CatalogState publish(long firstIno, int count) throws FsException, IOException {
-        try (CatalogUpdate update = catalog.update(catalog.latest())) {
+        try (CatalogUpdate update = catalog.update(TestCatalogs.HISTORY, catalog.latest())) {
             for (long ino = firstIno; ino < firstIno + count; ino++) {
                 update.add(new CatalogRecord(0, CatalogRecord.Kind.VOLUME, 100 + ino, new byte[1]));
             }

@@ -2,17 +2,20 @@ package org.scoutfs.archive.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
+import org.scoutfs.error.FsException;
 
 /** Prune gets exactly the inodes that exist in some kept state. */
 class StateInodesTest {
@@ -23,6 +26,10 @@ class StateInodesTest {
         return ino + " " + Arrays.hashCode(inode.encode(ModelVolume.FORMAT_VERSION));
     }
 
+    private static void walk(Catalog catalog, StateWalk.Visitor visitor) throws FsException, IOException {
+        new StateWalk(List.of(catalog), visitor).run(new TreeSet<>(catalog.allStates()));
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void theyAreThoseOfAllStatesReadOneByOne(long seed) throws Exception {
@@ -30,6 +37,7 @@ class StateInodesTest {
         Random random = new Random(seed);
         Catalog catalog = clock.catalog(storage, seed);
         for (int history = 0; history < 2; history++) {
+            clock.history = new HistoryId(history + 1, 0);
             ModelVolume volume = new ModelVolume(random);
             volume.change(seed % 2 == 0 ? 6000 : 10);
             CatalogState latest = null;
@@ -37,11 +45,14 @@ class StateInodesTest {
                 clock.seconds += random.nextInt(1500);
                 volume.change(1 + random.nextInt(40));
                 latest = clock.publish(catalog, volume, latest);
-                latest = random.nextBoolean() ? catalog.merge(latest) : latest;
+                latest = random.nextBoolean() ? TestCatalogs.merge(catalog, latest) : latest;
             }
         }
-        clock.seconds += Retention.DAY - 2 * Retention.HOUR;
-        assertThat(clock.prune(catalog, Retention.MONTH, false).states()).isNotEmpty();
+        StateObjects.delete(
+                storage,
+                catalog.states().stream().filter(_ -> random.nextBoolean()).toList());
+        CatalogState thinned = catalog.states().get(3);
+        TestCatalogs.thin(catalog, thinned, 1);
 
         Set<String> expected = new HashSet<>();
         for (CatalogState state : catalog.allStates()) {
@@ -53,7 +64,7 @@ class StateInodesTest {
             });
         }
         Set<String> found = new HashSet<>();
-        catalog.pruner(clock.seconds, true).forEachKeptInode((_, ino, inode) -> found.add(text(ino, inode)));
+        walk(catalog, (_, ino, inode, _) -> found.add(text(ino, inode)));
         assertThat(found).isEqualTo(expected);
     }
 
@@ -68,7 +79,7 @@ class StateInodesTest {
             latest = clock.publish(catalog, volume, latest);
         }
         List<Long> visits = new ArrayList<>();
-        catalog.pruner(clock.seconds, true).forEachKeptInode((_, ino, _) -> visits.add(ino));
+        walk(catalog, (_, ino, _, _) -> visits.add(ino));
         assertThat(visits).hasSizeLessThan(2 * Set.copyOf(visits).size());
     }
 }

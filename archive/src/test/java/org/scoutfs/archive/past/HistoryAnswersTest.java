@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -28,9 +26,10 @@ import org.scoutfs.archive.ask.Answerer.Refusal;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.catalog.StateObjects;
+import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.past.EarlierFile.Condition;
 import org.scoutfs.archive.past.EarlierFile.Step;
-import org.scoutfs.archive.past.HistoryAnswers.Follows;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.past.HistoryQuestions.Found;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
@@ -71,9 +70,18 @@ class HistoryAnswersTest {
     void makeStore() throws IOException {
         states = new WrittenStates(dir.resolve("store"));
         store = states.stores.getFirst();
-        answerers = new HistoryAnswers(StoreSet.of(states.stores, host), _ -> follows, (_, _) -> present, host.clock())
+        answerers = new HistoryAnswers(
+                        StoreSet.of(states.stores, host),
+                        (_, catalog) -> follows ? lastHistory(catalog) : List.of(),
+                        (_, _) -> present,
+                        host.clock())
                 .answerers();
         home = states.mkdir("/home");
+    }
+
+    private static List<CatalogState> lastHistory(Catalog catalog) throws IOException {
+        List<List<CatalogState>> histories = catalog.histories();
+        return histories.isEmpty() ? List.of() : histories.getLast();
     }
 
     @AfterEach
@@ -170,7 +178,7 @@ class HistoryAnswersTest {
         List<DeletedFile> paged = new ArrayList<>();
         List<Long> from = List.of();
         do {
-            StateRow row = new StateRow(catalog, catalog.lastHistory());
+            StateRow row = new StateRow(catalog, lastHistory(catalog));
             DeletedPage page = new DeletedSearch(
                             row, asker, names(path), 0, (_, _) -> present, new DeletedSearch.Limits(1, 1, 1))
                     .page(from);
@@ -215,12 +223,12 @@ class HistoryAnswersTest {
         other.publish();
         AdjustableClock clock = new AdjustableClock();
         WrittenStates gone = new WrittenStates(dir.resolve("unused2"), dir.resolve("unused3"), dir.resolve("gone"));
-        Follows outage = asked -> {
+        HistoryAnswers.OwnStates outage = (asked, catalog) -> {
             if (asked.id() == store.id() && !follows
                     || asked.id() == gone.stores.getLast().id()) {
                 throw new IOException("no answer");
             }
-            return true;
+            return lastHistory(catalog);
         };
         StoreSet all = StoreSet.of(List.of(store, other.stores.getLast(), gone.stores.getLast()), host);
         answerers = new HistoryAnswers(all, outage, (_, _) -> present, clock).answerers();
@@ -453,7 +461,6 @@ class HistoryAnswersTest {
         assertThatThrownBy(() -> find(user(ALICE), "f")).hasMessageContaining("no catalog");
         follows = true;
         states.goBack();
-        assertThatThrownBy(() -> find(user(ALICE), "f")).hasMessageContaining("no catalog");
         assertThat(states.mkdir("/home").ino).isEqualTo(home.ino);
         states.publish();
 
@@ -587,14 +594,14 @@ class HistoryAnswersTest {
         Catalog catalog = WrittenStates.catalog(store);
         PathHistory history = new PathHistory(catalog, new AskedPath(user(ALICE), names("f")), ContentsChoice::stored);
         List<Long> sizes = new ArrayList<>();
-        for (int after = -1; ; ) {
-            List<PathHistory.Moment> page = history.page(catalog.lastHistory(), after, 3);
+        for (long after = -1; ; ) {
+            List<PathHistory.Moment> page = history.page(lastHistory(catalog), after, 3);
             assertThat(page).hasSizeLessThanOrEqualTo(3);
             page.forEach(moment -> sizes.add(moment.inode().item().size()));
             if (page.isEmpty()) {
                 break;
             }
-            after = page.getLast().state().number();
+            after = page.getLast().state().seq();
         }
         assertThat(sizes).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
     }
@@ -637,8 +644,8 @@ class HistoryAnswersTest {
     @Test
     void aThinnedStateShowsOnlyTheNamesThatHaveEndedWithIt() throws Exception {
         states.publish();
-        directory("d", ALICE, 0755);
-        file("d/brief", ALICE, "hers");
+        Node directory = directory("d", ALICE, 0755);
+        Node brief = file("d/brief", ALICE, "hers");
         Node lives = file("lives", ALICE, "on");
         present.add(lives.ino);
         states.link("/home/former", lives);
@@ -652,18 +659,10 @@ class HistoryAnswersTest {
         states.remove("/home/edited");
         states.publish();
         Catalog catalog = WrittenStates.catalog(store);
-        store.storage()
-                .forEach(
-                        "catalog/states/",
-                        state -> Files.setLastModifiedTime(
-                                        dir.resolve("store").resolve(state.name()),
-                                        FileTime.fromMillis(1000 * WrittenStates.TIME))
-                                != null);
-        catalog.pruner(
-                        WrittenStates.TIME + 40 * 86_400,
-                        false,
-                        (ino, inode) -> ContentsChoice.stored(ino, inode) == PathHistory.Stored.ARCHIVED)
-                .removeStates(Long.MAX_VALUE);
+        List<CatalogState> whole = catalog.states();
+        StateObjects.delete(store.storage(), whole.subList(0, 1));
+        TestCatalogs.thin(catalog, whole.get(1), directory.ino, brief.ino, edited.ino);
+        TestCatalogs.thin(catalog, whole.get(2), edited.ino);
 
         assertThat(catalog.allStates()).extracting(CatalogState::thinned).containsExactly(true, true, false);
         assertThat(contents(user(ALICE), "edited")).isEqualTo("old");

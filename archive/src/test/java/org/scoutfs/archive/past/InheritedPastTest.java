@@ -46,7 +46,7 @@ class InheritedPastTest {
                 f.awaitState(B);
 
                 assertThat(deleted(HistoryAnswers.of(v.volume, f.context().stores(), v.log::problem)))
-                        .containsExactly("after", "before");
+                        .containsExactlyInAnyOrder("after", "before");
             });
         }
     }

@@ -19,9 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.catalog.RemovalIndex;
 import org.scoutfs.archive.catalog.RemovalIndexer;
+import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.rules.RuledVolume;
@@ -160,8 +162,9 @@ class SkippedPastTest {
                 v.volume.sync();
                 Catalog catalog = new Catalog(f.store(A).storage());
                 try (CommittedChanges changes = Objects.requireNonNull(v.volume.changes());
-                        CatalogKeeper earlier = new CatalogKeeper(catalog, changes, v.clock())) {
-                    CatalogState without = Objects.requireNonNull(earlier.update());
+                        CatalogUpdate earlier = catalog.update(first.history(), first)) {
+                    CatalogState without = earlier.publish(
+                            changes.read(first.seq(), earlier::add).seq(), v.now());
                     assertThat(new RemovalIndex(catalog.lookup(without)).mayHaveLostBelow(parent, first))
                             .isTrue();
                 }
@@ -207,9 +210,9 @@ class SkippedPastTest {
                     v.vfs.unlink(CALLER, parent, NameText.encode(NAMES.get(i)));
                     v.volume.sync();
                     try (CommittedChanges changes = Objects.requireNonNull(v.volume.changes());
-                            CatalogKeeper keeper =
-                                    new CatalogKeeper(catalog, changes, v.clock(), null, indexers.get(i))) {
-                        RemovalIndex index = new RemovalIndex(catalog.lookup(Objects.requireNonNull(keeper.update())));
+                            CatalogKeeper keeper = TestCatalogs.keeper(catalog, changes, v.clock(), indexers.get(i))) {
+                        RemovalIndex index =
+                                new RemovalIndex(catalog.lookup(Objects.requireNonNull(TestCatalogs.update(keeper))));
                         assertThat(index.mayHaveLostBelow(parent, before)).isTrue();
                     }
                 }

@@ -22,6 +22,7 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.Ownership;
@@ -268,7 +269,7 @@ class VolumeFromStoreTest {
         states.create("/saved", "of a later time").archive(one);
         states.publish();
         try (Host host = Host.system()) {
-            Handover.giveToRestored(host, one, early, 78);
+            Handover.giveToRestored(host, one, early, new HistoryId(2, 0), List.of(WrittenStates.catalog(one)), 78);
         }
 
         restore(List.of(one), "saved");

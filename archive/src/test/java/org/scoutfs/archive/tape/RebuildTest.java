@@ -254,7 +254,7 @@ class RebuildTest {
 
     @Test
     @Tag("slow")
-    void theLastStateOfAnAbandonedHistoryDoesNotComeBack() throws Exception {
+    void theStatesOfACartridgeThatComesBackDoNotHideLaterOnes() throws Exception {
         run(1, () -> {
             site.addStore("A", 2, 20 * MIB, SMALL);
             site.create("first", 10);
@@ -266,7 +266,7 @@ class RebuildTest {
                 site.create("f" + i, 10);
                 site.archive();
             }
-            List<CatalogState> abandoned = states().stream()
+            List<CatalogState> unseen = states().stream()
                     .filter(state -> state.number() > shared.number())
                     .toList();
 
@@ -278,12 +278,12 @@ class RebuildTest {
             site.pause(100);
             site.archive();
             CatalogState latest = states().getLast();
-            assertThat(latest.number()).isLessThan(abandoned.getLast().number());
+            assertThat(latest.number()).isGreaterThan(unseen.getLast().number());
 
             insert("A1");
             losePlaces();
             rebuild();
-            assertThat(states()).contains(shared).endsWith(latest).doesNotContainAnyElementsOf(abandoned);
+            assertThat(states()).contains(shared, unseen.getLast()).endsWith(latest);
         });
     }
 

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.catalog;
+package org.scoutfs.archive.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -13,14 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.scoutfs.archive.segment.BlockCache;
-import org.scoutfs.archive.segment.RecordCursor;
-import org.scoutfs.archive.segment.RecordKeys;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.segment.SegmentBytes;
-import org.scoutfs.archive.segment.SegmentCursor;
-import org.scoutfs.archive.segment.SegmentReader;
-import org.scoutfs.archive.segment.SegmentWriter;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
 
@@ -58,17 +51,17 @@ class SegmentTest {
             long ino = random.nextInt(10) == 0 ? random.nextLong() : random.nextInt(count);
             CatalogRecord record = new CatalogRecord(
                     ino, KINDS.get(random.nextInt(3)), random.nextInt(3) == 0 ? random.nextLong() : 0, value);
-            records.put(record, ModelVolume.text(record));
+            records.put(record, text(record));
         }
         // the map keeps the first object of a key, so the text is that of the last one only if the value is its own
-        records.replaceAll((record, text) -> ModelVolume.text(record));
+        records.replaceAll((record, text) -> text(record));
         return records;
     }
 
     private static List<String> rest(RecordCursor cursor) throws IOException {
         List<String> rest = new ArrayList<>();
         for (CatalogRecord record = cursor.get(); record != null; record = cursor.get()) {
-            rest.add(ModelVolume.text(record));
+            rest.add(text(record));
             cursor.next();
         }
         return rest;
@@ -105,8 +98,7 @@ class SegmentTest {
         Bytes counted = new Bytes(out.toByteArray());
         SegmentReader ascending = new SegmentReader(counted, segment, new BlockCache());
         for (CatalogRecord record : records.keySet()) {
-            assertThat(ModelVolume.text(Objects.requireNonNull(ascending.get(record))))
-                    .isEqualTo(records.get(record));
+            assertThat(text(Objects.requireNonNull(ascending.get(record)))).isEqualTo(records.get(record));
         }
         if (blockBytes > 100_000) {
             assertThat(counted.reads().get()).isLessThan(10);
@@ -117,7 +109,7 @@ class SegmentTest {
                     KINDS.get(random.nextInt(3)),
                     0);
             CatalogRecord found = reader.get(key);
-            assertThat(found == null ? null : ModelVolume.text(found)).isEqualTo(records.get(key));
+            assertThat(found == null ? null : text(found)).isEqualTo(records.get(key));
         }
         for (int i = 0; i < 10; i++) {
             SegmentCursor cursor = new SegmentCursor(reader, 0, RecordKeys.first(0));
@@ -126,7 +118,7 @@ class SegmentTest {
                 cursor.seek(key);
                 CatalogRecord expected = records.ceilingKey(key);
                 CatalogRecord found = cursor.get();
-                assertThat(found == null ? "end" : ModelVolume.text(found))
+                assertThat(found == null ? "end" : text(found))
                         .isEqualTo(expected == null ? "end" : records.get(expected));
                 for (int steps = random.nextInt(5); found != null && steps > 0; steps--) {
                     cursor.next();
@@ -138,5 +130,9 @@ class SegmentTest {
                 }
             }
         }
+    }
+
+    private static String text(CatalogRecord record) {
+        return record.ino() + " " + record.kind() + " " + record.part() + " " + Arrays.hashCode(record.value());
     }
 }

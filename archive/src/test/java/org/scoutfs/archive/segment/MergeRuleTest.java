@@ -1,4 +1,4 @@
-package org.scoutfs.archive.catalog;
+package org.scoutfs.archive.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.archive.segment.MergeRule;
-import org.scoutfs.archive.segment.Segment;
 
 class MergeRuleTest {
     private static final MergeRule RULE = new MergeRule(4);

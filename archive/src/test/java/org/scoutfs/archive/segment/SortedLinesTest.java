@@ -1,4 +1,4 @@
-package org.scoutfs.archive.catalog;
+package org.scoutfs.archive.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.archive.segment.SortedLines;
 
 class SortedLinesTest {
     @ParameterizedTest

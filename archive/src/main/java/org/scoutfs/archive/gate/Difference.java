@@ -1,13 +1,12 @@
 package org.scoutfs.archive.gate;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.EntryParts;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -58,11 +57,11 @@ final class Difference {
         if (was == null) {
             return;
         }
-        List<ObjectName> kept = ArchiveRecord.valid(ino, is).keySet().stream()
-                .map(ArchiveRecord::object)
-                .toList();
+        Set<ArchiveRecord> left = ArchiveRecord.valid(ino, is).keySet();
         for (ArchiveRecord record : ArchiveRecord.valid(ino, was).keySet()) {
-            losesVersion |= !kept.contains(record.object()) || record.covers(was.item()) && !record.covers(is.item());
+            boolean stays = left.stream()
+                    .anyMatch(other -> other.store() == record.store() && other.object().equals(record.object()));
+            losesVersion |= !stays || record.covers(was.item()) && !record.covers(is.item());
         }
         for (CatalogInode.Run run : EntryParts.of(was)) {
             for (long part = run.first(); part < run.first() + run.count(); part++) {

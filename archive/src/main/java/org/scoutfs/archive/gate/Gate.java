@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -32,8 +33,10 @@ import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.UnreadableObjectException;
 import org.scoutfs.archive.transfer.OrderedRequests;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 
 /**
  * The only way to delete states, segments and contents from a directory or a bucket. An object with contents stays if
@@ -41,6 +44,9 @@ import org.scoutfs.error.FsException;
  * sound copy without it. Not thread-safe.
  */
 public final class Gate {
+    /** The other copies for this many doubts are read together, so that neighbours in a pack share a request. */
+    private static final int DOUBTS_TOGETHER = 4096;
+
     private final StoreSet stores;
     private final ArchiveStore store;
     private final Witness witness;
@@ -51,11 +57,11 @@ public final class Gate {
     private final Set<String> passed = new HashSet<>();
 
     private @Nullable Set<String> namedSegments;
-    private @Nullable Set<String> namedPacks;
+    private @Nullable Predicate<String> namedPacks;
     private boolean disagreed;
 
     /** A claim to a copy in an object that is to be deleted, with the other copies that a reader would try. */
-    private record Doubt(CopyLocation held, Claim claim, List<CopyLocation> others) {}
+    private record Doubt(String object, CopyLocation held, Claim claim, List<CopyLocation> others) {}
 
     /**
      * @param asksStates false if a full store gives up what only the latest state has
@@ -83,13 +89,23 @@ public final class Gate {
             }
         }
         boolean _ = !contents.isEmpty() && store.table().refresh();
+        List<Doubt> doubts = new ArrayList<>();
         try (OrderedRequests<ObjectStorage.Info, Optional<List<CopyLocation>>> indexes =
                 new OrderedRequests<>(store.storage().requestLink(), contents, this::copiesIn)) {
             for (int i = 0; i < contents.size(); i++) {
                 ObjectStorage.Info object = contents.get(i);
-                List<CopyLocation> copies = indexes.get(i).orElse(null);
-                if (copies == null ? isUnnamed(object) : isDispensable(object, copies, doomed)) {
-                    passed.add(object.name());
+                try {
+                    List<CopyLocation> copies = indexes.get(i).orElse(null);
+                    if (copies != null || isUnnamed(object)) {
+                        doubts.addAll(copies == null ? List.of() : doubtsAbout(object, copies, doomed));
+                        passed.add(object.name());
+                    }
+                } catch (UnreadableObjectException e) {
+                    alerts.accept("kept an object that cannot be examined: " + Reason.of(e));
+                }
+                if (doubts.size() >= DOUBTS_TOGETHER || i == contents.size() - 1) {
+                    resolve(doubts);
+                    doubts.clear();
                 }
             }
         }
@@ -103,7 +119,7 @@ public final class Gate {
             return false;
         }
         if (name.startsWith(Segment.FOLDER)) {
-            namedSegments = namedSegments == null ? witness.namedSegments() : namedSegments;
+            namedSegments = namedSegments == null ? witness.namedSegments(store) : namedSegments;
             return !namedSegments.contains(name);
         }
         return true;
@@ -149,10 +165,10 @@ public final class Gate {
 
     private boolean isUnnamed(ObjectStorage.Info pack) throws FsException, IOException {
         namedPacks = namedPacks == null ? witness.namedPacks(store) : namedPacks;
-        return pack.modifiedSeconds() <= witness.cutOff(store.id()) && !namedPacks.contains(pack.name());
+        return pack.modifiedSeconds() <= witness.cutOff(store.id()) && !namedPacks.test(pack.name());
     }
 
-    private boolean isDispensable(ObjectStorage.Info object, List<CopyLocation> copies, Set<String> doomed)
+    private List<Doubt> doubtsAbout(ObjectStorage.Info object, List<CopyLocation> copies, Set<String> doomed)
             throws FsException, IOException {
         Map<Version, List<Claim>> claims = witness.claims(
                 store.id(), copies.stream().map(copy -> Version.of(copy.name())).toList(), asksStates);
@@ -165,23 +181,29 @@ public final class Gate {
             CopyLocation held = all.isEmpty() ? copy : store.identify(object, copy);
             for (Claim claim : all) {
                 if (mayServe(held, claim)) {
-                    doubts.add(new Doubt(held, claim, others(held, claim, doomed)));
+                    doubts.add(new Doubt(object.name(), held, claim, others(held, claim, doomed)));
                 }
             }
         }
+        return doubts;
+    }
+
+    /** Keeps each object with a claimed copy for which no other is sound. */
+    private void resolve(List<Doubt> doubts) throws IOException {
         Set<CopyLocation> sound = sound(doubts.stream()
                 .flatMap(doubt -> doubt.others.stream())
                 .distinct()
                 .toList());
+        Set<String> reported = new HashSet<>();
         for (Doubt doubt : doubts) {
+            
             if (Collections.disjoint(doubt.others, sound)) {
-                if (doubt.claim.isSure()) {
-                    alert(object.name(), Witness.describe(Version.of(doubt.held.name()), doubt.claim));
+                passed.remove(doubt.object);
+                if (doubt.claim.isSure() && reported.add(doubt.object)) {
+                    alert(doubt.object, Witness.describe(Version.of(doubt.held.name()), doubt.claim));
                 }
-                return false;
             }
         }
-        return true;
     }
 
     /** Inode numbers and versions repeat in another history. The digest shows whether a copy could serve a claim. */
@@ -212,7 +234,9 @@ public final class Gate {
                     .forEach(record -> others.add(record.location()));
             Optional.ofNullable(store.table().lookUp(name)).ifPresent(others::add);
         }
-        others.removeIf(other -> doomed.contains(other.object()));
+        // A wrong row may lead to the sound copy of another file.
+        others.removeIf(other ->
+                doomed.contains(other.object()) || !Version.of(other.name()).equals(Version.of(held.name())));
         return others;
     }
 

@@ -16,17 +16,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
+import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.record.OfflineContents;
@@ -37,7 +39,9 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.transfer.OrderedRequests;
+import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
@@ -55,10 +59,12 @@ import org.scoutfs.host.Host;
 public final class Witness {
     private static final int GROUP = 1024;
 
+    /** The most states that are asked about the moment of the cut-off. More have it only if a clock was behind. */
+    private static final int MAX_FIRST_STATES = 8;
+
     private final @Nullable Volume volume;
     private final List<Catalog> catalogs;
-    private final ArchiveSettings settings;
-    private final long cutOff;
+    private final long now;
     private final ExpectedStates expected = new ExpectedStates();
     private final Map<HistoryId, Integer> reached;
     private final List<ArchiveStore> stores;
@@ -74,6 +80,9 @@ public final class Witness {
 
     /** The states of which {@link #losesNothing} has found that the next one has it all. */
     private final Set<CatalogState> repeated = new HashSet<>();
+
+    private ArchiveSettings settings = ArchiveSettings.NONE;
+    private long cutOff;
 
     /** One data version of one inode. */
     public record Version(long ino, long number) {
@@ -102,13 +111,12 @@ public final class Witness {
                 .sorted(Comparator.comparing(store -> store.storage().isRemote()))
                 .map(store -> Catalog.of(store, host))
                 .toList();
-        this.settings = volume == null ? ArchiveSettings.read(stores.getFirst()) : ArchiveSettings.read(volume);
-        this.cutOff = host.clock().wallTime().seconds() - KeepPast.forPrune(settings, stores);
+        this.now = host.clock().wallTime().seconds();
         CatalogMark mark = volume == null ? null : CatalogMark.read(volume);
         if (mark != null && mark.number() >= 0) {
             expected.expect(mark.history(), mark.number());
         }
-        readNotes();
+        readDecisions();
         this.reached = expected.reached();
         for (Catalog catalog : catalogs) {
             catalog.storedTimes()
@@ -126,8 +134,11 @@ public final class Witness {
         }
     }
 
-    /** Reads which states the stores expect. Call it again after lost ones were given up. */
-    public void readNotes() throws IOException {
+    /** Reads the settings, and which states the stores expect. Call it again after some of the past was given up. */
+    public void readDecisions() throws FsException, IOException {
+        settings = volume == null ? ArchiveSettings.read(stores.getFirst()) : ArchiveSettings.read(volume);
+        // Prune relies on KeepPast too, so that may only add to the setting.
+        cutOff = now - Math.max(settings.value(Setting.KEEP_PAST), KeepPast.forPrune(settings, stores));
         for (ArchiveStore store : stores) {
             expected.add(store.catalogStorage());
         }
@@ -143,28 +154,34 @@ public final class Witness {
 
     /** Returns the Unix time after which a store has to keep each version that has lived. */
     public long cutOff(long store) {
-        return Math.max(cutOff, KeepPast.horizon(settings, store));
+        String horizon = settings.unknown().lines().getOrDefault(KeepPast.horizonLine(store), "");
+        return horizon.matches("\\d{1,18}") ? Math.max(cutOff, Long.parseLong(horizon)) : cutOff;
     }
 
     /** Returns whether a state may be deleted. */
     public boolean mayGo(CatalogState state) throws FsException, IOException {
+        return isSuperseded(state) || isGivenUp(state);
+    }
+
+    private boolean isSuperseded(CatalogState state) {
         long ofAll = settings.stores().stream()
                 .filter(store -> store.state() != KnownStore.State.LOST)
                 .mapToLong(store -> cutOff(store.id()))
                 .min()
                 .orElse(cutOff);
-        return ends.getOrDefault(state, Long.MAX_VALUE) <= ofAll
-                || repeated.contains(state)
-                || expected.isDropped(state) && !isReadable(state);
+        return ends.getOrDefault(state, Long.MAX_VALUE) <= ofAll || repeated.contains(state);
     }
 
-    private boolean isReadable(CatalogState state) throws FsException, IOException {
+    private boolean isGivenUp(CatalogState state) throws FsException, IOException {
+        if (!expected.isDropped(state)) {
+            return false;
+        }
         for (Catalog catalog : catalogs) {
             if (catalog.has(state) && catalog.verify(List.of(state), _ -> {}).isEmpty()) {
-                return true;
+                return false;
             }
         }
-        return false;
+        return true;
     }
 
     /** Returns whether the next state has each inode and each archived version of a state. If so, the state may go. */
@@ -182,8 +199,8 @@ public final class Witness {
         return same;
     }
 
-    /** Returns the names of the segments that the states have which are there now, or are being written. */
-    public Set<String> namedSegments() throws IOException {
+    /** Returns the segments of the states that a store has now, may yet copy from another, or that are being written. */
+    Set<String> namedSegments(ArchiveStore store) throws IOException {
         Set<String> named = new HashSet<>();
         Set<CatalogState> read = new HashSet<>();
         Set<CatalogState> unread = new HashSet<>();
@@ -191,8 +208,9 @@ public final class Witness {
             catalog.unfinishedSegments().forEach(segment -> named.add(segment.name()));
         }
         for (Catalog catalog : catalogs) {
+            boolean isOwn = catalog.location().equals(Storages.withoutOptions(store.location()));
             List<CatalogState> some = catalog.allStates().stream()
-                    .filter(state -> !read.contains(state))
+                    .filter(state -> !read.contains(state) && (isOwn || !isSuperseded(state)))
                     .toList();
             try (OrderedRequests<CatalogState, List<Segment>> segments = catalog.segments(some)) {
                 for (int i = 0; i < some.size(); i++) {
@@ -219,7 +237,7 @@ public final class Witness {
 
     /**
      * Returns the states that speak for the past of a store. A version that was written before the cut-off, and lived
-     * after it, lived at the cut-off. So the first states after it are enough. The last one is asked too.
+     * after it, lived at the cut-off. So the states up to the first of a later moment are enough. The last one is asked too.
      */
     private List<CatalogState> asked(long store) throws FsException, IOException {
         if (asked.containsKey(store)) {
@@ -232,17 +250,21 @@ public final class Witness {
                         ExpectedStates.describe(missing, catalogs.getFirst().location()));
             }
         }
-        List<CatalogState> kept = new ArrayList<>();
-        for (CatalogState state : states.keySet()) {
-            if (Objects.requireNonNull(ends.get(state)) > cutOff(store)
-                    && (!expected.isDropped(state) || isReadable(state))) {
-                kept.add(state);
+        List<CatalogState> some = new ArrayList<>();
+        for (List<CatalogState> history : Catalog.histories(states.keySet())) {
+            List<CatalogState> first = new ArrayList<>();
+            for (CatalogState state : history) {
+                boolean enough = first.size() >= MAX_FIRST_STATES
+                        || first.size() >= 2 && first.getLast().unixSeconds() > cutOff(store);
+                if ((!enough || state.equals(history.getLast()))
+                        && Objects.requireNonNull(ends.get(state)) > cutOff(store)
+                        && !repeated.contains(state)
+                        && !isGivenUp(state)) {
+                    first.add(state);
+                }
             }
+            some.addAll(first);
         }
-        List<CatalogState> some = Catalog.histories(kept).stream()
-                .flatMap(history -> Stream.concat(history.stream().limit(2), Stream.of(history.getLast()))
-                        .distinct())
-                .toList();
         asked.put(store, some);
         return some;
     }
@@ -301,12 +323,13 @@ public final class Witness {
         Map<ArchiveRecord, Boolean> all = ArchiveRecord.valid(version.ino, inode);
         List<ArchiveRecord> records = recordsOf(version, store, all);
         CatalogState next = states.higherKey(state);
-        // A later state may have the record of a copy that was being made.
-        boolean mayCome = next != null
-                && next.history().equals(state.history())
-                && inode.item().size() > 0
-                && Long.compareUnsigned(version.number, inode.item().dataVersion()) <= 0
-                && isLatest(version, all);
+        // A later state may have the record of a copy that was being made. The inode's own version needs no record.
+        boolean mayCome = inode.item().size() > 0
+                && (version.number == inode.item().dataVersion()
+                        || next != null
+                                && next.history().equals(state.history())
+                                && Long.compareUnsigned(version.number, inode.item().dataVersion()) < 0
+                                && isLatest(version, all));
         return records.isEmpty() && !mayCome || !tree.has(version.ino)
                 ? Optional.empty()
                 : Optional.of(new Claim("a kept state", records, !records.isEmpty() && !state.thinned()));
@@ -369,31 +392,44 @@ public final class Witness {
     }
 
     /**
-     * Returns the packs to which the states send a reader. This is all that can be asked about a pack without an index.
+     * Returns a test for the packs to which a state or a file may send a reader. This is all that can be asked about a
+     * pack without an index.
      */
-    Set<String> namedPacks(ArchiveStore store) throws FsException, IOException {
+    Predicate<String> namedPacks(ArchiveStore store) throws FsException, IOException {
         Set<String> packs = new HashSet<>();
-        boolean _ = store.table().refresh();
         for (CatalogState state : asked(store.id())) {
             boolean _ = ask(state, tree -> {
-                for (long ino = tree.inodes().next(0);
-                        ino != 0;
-                        ino = ino == -1 ? 0 : tree.inodes().next(ino + 1)) {
+                InodeSet inodes = tree.inodes();
+                for (long ino = inodes.next(0); ino != 0; ino = ino == -1 ? 0 : inodes.next(ino + 1)) {
                     CatalogInode inode = tree.lookup.inode(ino);
-                    for (ArchiveRecord record : inode == null
-                            ? Set.<ArchiveRecord>of()
-                            : ArchiveRecord.valid(ino, inode).keySet()) {
-                        CopyLocation at =
-                                Objects.requireNonNullElse(store.table().lookUp(record.object()), record.location());
-                        if (at.isInPack()) {
-                            packs.add(at.object());
-                        }
-                    }
+                    addPacks(store, inode == null ? Map.of() : ArchiveRecord.valid(ino, inode), packs);
                 }
                 return true;
             });
         }
-        return packs;
+        Volume files = Objects.requireNonNull(volume);
+        ChangeIndex index = new ChangeIndex(files, ChangeIndex.START);
+        for (List<Long> inos = index.nextInos(); !inos.isEmpty(); inos = index.nextInos()) {
+            List<FileFacts> found = files.indexes().facts(inos, false, (_, _) -> {});
+            if (found.size() < inos.size()) {
+                // A file without a name cannot be asked, and its copy may be in any pack.
+                return _ -> true;
+            }
+            for (FileFacts file : found) {
+                addPacks(store, ArchiveRecord.valid(file), packs);
+            }
+        }
+        return packs::contains;
+    }
+
+    private static void addPacks(ArchiveStore store, Map<ArchiveRecord, Boolean> records, Set<String> packs)
+            throws IOException {
+        for (ArchiveRecord record : records.keySet()) {
+            CopyLocation at = Objects.requireNonNullElse(store.table().lookUp(record.object()), record.location());
+            if (at.isInPack()) {
+                packs.add(at.object());
+            }
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.command.Advice;
@@ -24,7 +25,7 @@ public final class KeepPast {
     // These lines of the settings are no Setting, because nobody sets them.
     private static final String CONFIRMED_AT = "keep-past-confirmed-at";
     private static final String CONFIRMED = "keep-past-confirmed";
-    private static final String HORIZON = "horizon.";
+    
 
     private KeepPast() {}
 
@@ -104,18 +105,28 @@ public final class KeepPast {
 
     /** Returns the Unix time up to which a store has given up the past; 0 if it has not. */
     public static long horizon(ArchiveSettings settings, long store) {
-        return Math.max(0, line(settings, HORIZON + HexFormat.of().toHexDigits(store)));
+        return Math.max(0, line(settings, horizonLine(store)));
+    }
+
+    /** Returns the name of the line of the settings that has a store's {@link #horizon}. */
+    public static String horizonLine(long store) {
+        return "horizon." + HexFormat.of().toHexDigits(store);
+    }
+
+    /** Returns whether a store's horizon was set by a clock that was ahead, and so would give up times yet to come. */
+    public static boolean hasFutureHorizon(ArchiveSettings settings, long store, long nowSeconds) {
+        return horizon(settings, store) > nowSeconds + PLAUSIBLE_SECONDS;
     }
 
     /** Returns the settings in which a store has given up its past, and all that it has inherited, up to a time. */
-    public static ArchiveSettings withHorizon(ArchiveSettings settings, long store, long seconds) {
+    public static ArchiveSettings withHorizon(ArchiveSettings settings, long store, long seconds, long nowSeconds) {
         Map<String, String> lines = new HashMap<>(settings.unknown().lines());
-        for (KnownStore known : settings.stores()) {
-            if (known.id() == store || settings.isRetiredInto(known.id(), store)) {
-                lines.put(
-                        HORIZON + HexFormat.of().toHexDigits(known.id()),
-                        Long.toString(Math.max(seconds, horizon(settings, known.id()))));
-            }
+        Set<Long> ids = settings.ids(KnownStore.State.RETIRED::equals);
+        ids.removeIf(id -> !settings.isRetiredInto(id, store));
+        ids.add(store);
+        for (long id : ids) {
+            long before = hasFutureHorizon(settings, id, nowSeconds) ? 0 : horizon(settings, id);
+            lines.put(horizonLine(id), Long.toString(Math.max(seconds, before)));
         }
         return with(settings, lines, settings.changedSeconds());
     }

@@ -120,9 +120,7 @@ final class PackShrinker {
             sweep.problem("packs are not shrunk, since a new pack could not be written and read back: " + Reason.of(e));
             return;
         }
-        for (Pack pack : packs) {
-            sweep.moved(pack, moved);
-        }
+        sweep.moved(packs, moved);
     }
 
     /** Returns the new location of each copy. It takes the packs that cannot be read out of the list. */

@@ -24,6 +24,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.catalog.StateWalk;
+import org.scoutfs.archive.gate.Witness;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.report.LocalTimes;
@@ -67,6 +68,8 @@ public final class Past {
 
     private final Map<CatalogState, Long> ends = new HashMap<>();
 
+    private final Set<CatalogState> plausible = new HashSet<>();
+
     /** The states that are not the last of their hour, or after a month of their day. */
     private final Set<CatalogState> dense = new HashSet<>();
 
@@ -75,15 +78,7 @@ public final class Past {
 
     private final Set<CatalogState> thinned = new HashSet<>();
     private final Set<String> segments = new HashSet<>();
-
-    /** Decides whether a state may be thinned out, after the walk has found nothing that ends with it. */
-    @FunctionalInterface
-    interface Thinning {
-        Thinning NEVER = (_, _, _, _) -> false;
-
-        boolean allows(CatalogState state, CatalogLookup own, CatalogState next, CatalogLookup later)
-                throws FsException, IOException;
-    }
+    private final Set<CatalogState> unread = new HashSet<>();
 
     /** Lists the states of some stores. The volume may be null. */
     public Past(@Nullable Volume volume, List<ArchiveStore> stores, Host host, long now)
@@ -117,8 +112,11 @@ public final class Past {
     }
 
     private void date(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
-        Set<CatalogState> plausible = new HashSet<>();
-        long time = 0;
+        long time = plausible.stream()
+                .filter(history.getFirst()::follows)
+                .mapToLong(CatalogState::unixSeconds)
+                .max()
+                .orElse(0);
         for (CatalogState state : history) {
             if (state.unixSeconds() >= time
                     && state.unixSeconds() <= Math.min(now, stored.getOrDefault(state, 0L) + HOUR)) {
@@ -126,7 +124,7 @@ public final class Past {
                 time = state.unixSeconds();
             }
         }
-        time = now;
+        time = Math.max(now, history.getLast().unixSeconds());
         CatalogState next = null;
         for (CatalogState state : history.reversed()) {
             if (next != null) {
@@ -199,43 +197,62 @@ public final class Past {
 
     /** Adds what the states after a cut-off want. */
     public void read(long cutOff, Wants wants) throws FsException, IOException {
-        read(cutOff, wants, Thinning.NEVER);
+        // A want goes by the latest state that has it, and a dropped one promises nothing. So those are read apart.
+        for (boolean dropped : List.of(false, true)) {
+            NavigableSet<CatalogState> some = after(cutOff);
+            some.removeIf(state -> isDropped(state) != dropped);
+            new StateWalk(catalogs, new Reader(wants, null)).run(some);
+        }
     }
 
-    void read(long cutOff, Wants wants, Thinning thinning) throws FsException, IOException {
-        new StateWalk(catalogs, new StateWalk.Visitor() {
-                    private Map.@Nullable Entry<CatalogState, CatalogLookup> next;
-                    private boolean somethingEnds;
+    /** Also finds the states to thin out, for each of which the witness has to agree. */
+    void read(long cutOff, Wants wants, Witness witness) throws FsException, IOException {
+        unread.addAll(after(cutOff));
+        new StateWalk(catalogs, new Reader(wants, witness)).run(after(cutOff));
+    }
 
-                    @Override
-                    public void inode(CatalogState state, long ino, CatalogInode inode, @Nullable CatalogLookup later)
-                            throws FsException, IOException {
-                        wants.add(state, ino, inode);
-                        if (!somethingEnds && dense.contains(state) && !thinning.equals(Thinning.NEVER)) {
-                            somethingEnds = hasEnded(ino, inode, later == null ? null : later.inode(ino));
-                        }
-                    }
+    /** Gets the states from the latest backwards. */
+    private final class Reader implements StateWalk.Visitor {
+        private final Wants wants;
+        private final @Nullable Witness witness;
+        private Map.@Nullable Entry<CatalogState, CatalogLookup> next;
+        private boolean somethingEnds;
 
-                    @Override
-                    public void read(CatalogState state, CatalogLookup lookup) throws FsException, IOException {
-                        if (dense.contains(state)
-                                && !somethingEnds
-                                && next != null
-                                && thinning.allows(state, lookup, next.getKey(), next.getValue())) {
-                            thinned.add(state);
-                        } else {
-                            lookup.segments().forEach(segment -> segments.add(segment.name()));
-                        }
-                        next = state.thinned() ? next : Map.entry(state, lookup);
-                        somethingEnds = false;
-                    }
+        Reader(Wants wants, @Nullable Witness witness) {
+            this.wants = wants;
+            this.witness = witness;
+        }
 
-                    @Override
-                    public void failed(CatalogState state, ObjectException why) {
-                        damaged.put(state, why);
-                    }
-                })
-                .run(after(cutOff));
+        @Override
+        public void inode(CatalogState state, long ino, CatalogInode inode, @Nullable CatalogLookup later)
+                throws FsException, IOException {
+            wants.add(state, ino, inode);
+            if (witness != null && !somethingEnds && dense.contains(state)) {
+                somethingEnds = hasEnded(ino, inode, later == null ? null : later.inode(ino));
+            }
+        }
+
+        @Override
+        public void read(CatalogState state, CatalogLookup lookup) throws FsException, IOException {
+            if (witness != null
+                    && !somethingEnds
+                    && dense.contains(state)
+                    && next != null
+                    && witness.losesNothing(state, lookup, next.getKey(), next.getValue())) {
+                thinned.add(state);
+            } else {
+                lookup.segments().forEach(segment -> segments.add(segment.name()));
+            }
+            unread.remove(state);
+            next = state.thinned() ? next : Map.entry(state, lookup);
+            somethingEnds = false;
+        }
+
+        @Override
+        public void failed(CatalogState state, ObjectException why) {
+            unread.remove(state);
+            damaged.put(state, why);
+        }
     }
 
     /**
@@ -245,18 +262,40 @@ public final class Past {
         if (is == null) {
             return true;
         }
-        Set<ObjectName> left = ArchiveRecord.valid(ino, is).keySet().stream()
-                .map(ArchiveRecord::object)
+        // The record of a store that is behind or retired may still have the name, but keeps no copy in the others.
+        Set<Map.Entry<Long, ObjectName>> left = ArchiveRecord.valid(ino, is).keySet().stream()
+                .map(record -> Map.entry(record.store(), record.object()))
                 .collect(Collectors.toSet());
         return ArchiveRecord.valid(ino, was).keySet().stream()
-                .anyMatch(record -> !left.contains(record.object())
+                .anyMatch(record -> !left.contains(Map.entry(record.store(), record.object()))
                         || record.covers(was.item())
                                 && was.item().dataVersion() != is.item().dataVersion());
     }
 
-    /** Returns whether a state is not needed for the past after a cut-off. Call it after {@link #read}. */
-    boolean isSpare(CatalogState state, long cutOff) {
-        return endOf(state) <= cutOff || thinned.contains(state) || damaged.containsKey(state) && isDropped(state);
+    /**
+     * Returns the states of one store that are not needed for the past after a cut-off. Call it after {@link #read}. A
+     * store that has yet to copy the next kept state keeps the one before, so that it can still restore the volume.
+     */
+    List<CatalogState> spareAmong(Set<CatalogState> own, long cutOff) {
+        List<CatalogState> spare = new ArrayList<>();
+        boolean hasNext = false;
+        for (CatalogState state : begins.descendingKeySet()) {
+            if (damaged.containsKey(state) && isDropped(state)) {
+                spare.add(state);
+            } else if (endOf(state) > cutOff && !thinned.contains(state)) {
+                hasNext = own.contains(state) || hasNext && isDropped(state);
+            } else if (hasNext) {
+                spare.add(state);
+            } else {
+                hasNext = own.contains(state);
+            }
+        }
+        return spare.reversed().stream().filter(own::contains).toList();
+    }
+
+    /** Returns whether a state was listed, and was in no store any more when {@link #read} got to it. */
+    boolean hasVanishedStates() {
+        return !unread.stream().allMatch(this::isDropped);
     }
 
     /** Returns whether a state that {@link #read} has kept has a segment. */
@@ -266,17 +305,18 @@ public final class Past {
 
     /** Returns a sentence about the states after a cut-off that no store has or can read; empty if there are none. */
     public String lost(long cutOff) {
+        List<String> parts = new ArrayList<>();
         SortedMap<HistoryId, BitSet> gaps = missing(missing, cutOff);
         if (!gaps.isEmpty()) {
-            return ExpectedStates.describe(
-                    gaps, catalogs.stream().map(Catalog::location).collect(Collectors.joining(" and ")));
+            parts.add(ExpectedStates.describe(
+                    gaps, catalogs.stream().map(Catalog::location).collect(Collectors.joining(" and "))));
         }
-        return damaged.entrySet().stream()
+        damaged.entrySet().stream()
                 .filter(state -> endOf(state.getKey()) > cutOff && !isDropped(state.getKey()))
-                .map(state -> "the state of " + LocalTimes.text(state.getKey().unixSeconds()) + " cannot be read ("
-                        + state.getValue().getMessage() + ")")
                 .findFirst()
-                .orElse("");
+                .ifPresent(state -> parts.add("the state of " + LocalTimes.text(state.getKey().unixSeconds())
+                        + " cannot be read (" + state.getValue().getMessage() + ")"));
+        return String.join(", and ", parts);
     }
 
     /** Returns those of some missing states that may describe a moment after a cut-off. */
@@ -336,5 +376,10 @@ public final class Past {
                 ? ""
                 : Counted.of(times.getCount(), "state") + " from " + LocalTimes.text(times.getMin()) + " to "
                         + LocalTimes.text(times.getMax()) + ", with the removed and overwritten files of that time";
+    }
+
+    /** Returns whether {@link #read} has found that nothing ends with a state, and that it is too close to the next. */
+    boolean isThinned(CatalogState state) {
+        return thinned.contains(state);
     }
 }

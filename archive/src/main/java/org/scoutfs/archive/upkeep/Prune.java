@@ -5,7 +5,6 @@ import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,15 +38,19 @@ import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.upkeep.Promise.Duty;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.common.command.Advice;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
-/** One run of prune in some stores of a volume. Not thread-safe, except for {@link #removedSoFar}. */
+/**
+ * One run of prune in some stores of a volume. It locks the stores, reads what the kept states and the files want,
+ * refuses if any of that is unknown, and then has a {@link Sweep} go through each store. Not thread-safe, except for
+ * {@link #removedSoFar}.
+ */
 public final class Prune {
     /** By default, prune leaves the objects alone that were written within this time. */
     public static final long MIN_AGE_SECONDS = TimeUnit.DAYS.toSeconds(1);
@@ -63,6 +66,14 @@ public final class Prune {
 
     /** The stores that have taken no lock, because they are full. */
     private final Set<ArchiveStore> unlocked = new HashSet<>();
+
+    /** The stores to prune, with what each still takes. */
+    private final Map<ArchiveStore, Room> rooms = new LinkedHashMap<>();
+
+    private long keepPast;
+
+    /** The Unix time at which the prune began, by the earliest of the clocks of the host and the stores. */
+    private long now;
 
     private volatile @Nullable Sweep running;
 
@@ -142,7 +153,6 @@ public final class Prune {
     /**
      * What the sweeps of all stores share.
      *
-     * @param now the Unix time at which the prune began, by the earliest of the clocks of the host and the stores
      * @param keptSeconds the Unix time after which the volume keeps its past
      */
     record Plan(
@@ -163,10 +173,10 @@ public final class Prune {
         }
     }
 
-    /** A check that runs just before objects are deleted. It throws if the decisions are no longer valid. */
+    /** A step of a prune. */
     @FunctionalInterface
-    interface Guard {
-        void check() throws FsException, IOException;
+    interface Step {
+        void run() throws FsException, IOException;
     }
 
     public Prune(ArchiveContext context, Options options) throws FsException {
@@ -216,32 +226,20 @@ public final class Prune {
         List<ObjectStorage.Held> locks = new ArrayList<>();
         try {
             Ownership.requireOwner(volume, stores);
-            if (!context.stores().missing().isEmpty() && !options.discardsPast) {
-                throw new FsException(
-                        Errno.EIO,
-                        "nothing is removed while a store is away, since it may have the latest states",
-                        new Advice("prune again when it is back, or given up with 'scoutfs archive store lose'"));
-            }
-            long keepPast = KeepPast.forPrune(ArchiveSettings.read(volume), all);
-            long now = context.nowSeconds();
-            Map<ArchiveStore, Room> rooms = new LinkedHashMap<>();
+            requireAllStores();
+            keepPast = KeepPast.forPrune(ArchiveSettings.read(volume), all);
+            now = context.nowSeconds();
             for (ArchiveStore store : stores) {
-                checkVolume(store, keepPast);
+                checkVolume(store);
                 OptionalLong clock = store.clockSeconds();
                 now = Math.min(now, clock.isPresent() ? clock.getAsLong() : latestSeconds(store));
-                rooms.put(
-                        store,
-                        options.dryRun
-                                ? clock.isEmpty() ? Room.NONE : store.isFull() ? Room.EMPTY_OBJECTS : Room.CONTENTS
-                                : options.discardsPast ? Room.probe(store) : Room.CONTENTS);
+                rooms.put(store, roomOf(store, clock.isPresent()));
                 if (!options.dryRun) {
                     migrate(store);
                     Optional.ofNullable(lock(store)).ifPresentOrElse(locks::add, () -> unlocked.add(store));
                 }
             }
-            return options.discardsPast && !options.dryRun && !makesRoom(rooms, now, keepPast)
-                    ? refuse(stores)
-                    : run(rooms, now, keepPast);
+            return options.discardsPast && !options.dryRun && !makesRoom() ? refuse() : decideAndSweep();
         } catch (FsException | IOException e) {
             if (!(e instanceof FsException refusal && refusal.errno() == Errno.EBUSY) && !context.isStopped()) {
                 stores.forEach(store -> note(store, null, Reason.of(e)));
@@ -256,16 +254,30 @@ public final class Prune {
         }
     }
 
-    private Map<ArchiveStore, Result> run(Map<ArchiveStore, Room> rooms, long now, long keepPast)
-            throws FsException, IOException {
-        ArchiveSettings settings = options.discardsPast
-                ? giveUpPast(rooms.keySet(), now - options.minPastSeconds)
-                : ArchiveSettings.read(volume);
+    /** Only the last resort for a full store does without the others. */
+    private void requireAllStores() throws FsException {
+        if (!context.stores().missing().isEmpty() && !options.discardsPast) {
+            throw new FsException(
+                    Errno.EIO,
+                    "nothing is removed while a store is away, since it may have the latest states",
+                    new Advice("prune again when it is back, or given up with 'scoutfs archive store lose'"));
+        }
+    }
+
+    /** Only a prune that gives up the past has to know for sure, and finds out by test writes. */
+    private Room roomOf(ArchiveStore store, boolean takesEmptyObjects) throws IOException {
+        if (options.dryRun) {
+            return !takesEmptyObjects ? Room.NONE : store.isFull() ? Room.EMPTY_OBJECTS : Room.CONTENTS;
+        }
+        return options.discardsPast ? Room.probe(store) : Room.CONTENTS;
+    }
+
+    private Map<ArchiveStore, Result> decideAndSweep() throws FsException, IOException {
         Past past = new Past(volume, all, host, now);
         CatalogState latest = past.latest();
         Plan plan = new Plan(
                 options,
-                settings,
+                withHorizons(ArchiveSettings.read(volume)),
                 now,
                 now - keepPast,
                 past,
@@ -276,43 +288,64 @@ public final class Prune {
                 + " stay, and so does the past since "
                 + (cutOff > 0 ? LocalTimes.text(cutOff) : "the beginning of the volume"));
         try (Wants wants = Wants.of(context, _ -> true)) {
-            past.read(plan.statesCutOff(), wants, plan.witness::losesNothing);
+            past.read(plan.statesCutOff(), wants, plan.witness);
             String unknown = whyUnknown(plan, cutOff);
             if (!unknown.isEmpty()) {
                 log.problem("nothing is removed: " + unknown);
                 rooms.keySet().forEach(store -> note(store, null, unknown));
-                return refuse(rooms.keySet());
+                return refuse();
             }
-            if (latest == null || options.discardsPast) {
-                wants.readFiles(volume, VolumeIndexes.Failed.THROW, _ -> {});
-            } else {
-                volume.sync();
-                wants.readChanges(volume, latest.seq(), VolumeIndexes.Failed.THROW);
+            // The gate keeps all copies of a file that cannot be read.
+            List<Long> unreadable = new ArrayList<>();
+            wants.readFiles(
+                    volume,
+                    (ino, why) -> {
+                        log.problem("the copies of " + volume.name(ino) + " are kept: " + Failures.reason(why));
+                        unreadable.add(ino);
+                    },
+                    _ -> {});
+            if (options.discardsPast && !options.dryRun) {
+                ArchiveSettings.change(volume, host.clock(), this::withHorizons);
+            }
+            if (options.discardsPast || options.discardsLost) {
+                plan.witness.readDecisions();
             }
             Map<ArchiveStore, Result> results = new LinkedHashMap<>();
-            for (Map.Entry<ArchiveStore, Room> store : rooms.entrySet()) {
-                try {
-                    results.put(store.getKey(), sweep(store.getKey(), store.getValue(), plan, wants, keepPast));
-                } catch (IOException e) {
-                    if (rooms.size() == 1 || context.isStopped()) {
-                        throw e;
-                    }
-                    log.problem("cannot prune " + store.getKey().location() + ": " + Reason.of(e));
-                    note(store.getKey(), null, Reason.of(e));
-                    Sweep failed = running;
-                    running = null;
-                    results.put(
-                            store.getKey(),
-                            failed == null ? Result.REFUSED : failed.result().plus(0, 0, 0, 0, 0, 1));
-                }
+            for (ArchiveStore store : rooms.keySet()) {
+                results.put(store, trySweep(store, plan, wants).plus(0, 0, 0, 0, 0, unreadable.size()));
             }
             return results;
+        }
+    }
+
+    /** The failure of one store does not keep the others from being pruned. */
+    private Result trySweep(ArchiveStore store, Plan plan, Wants wants) throws FsException, IOException {
+        try {
+            return sweep(store, plan, wants);
+        } catch (IOException e) {
+            if (rooms.size() == 1 || context.isStopped()) {
+                throw e;
+            }
+            log.problem("cannot prune " + store.location() + ": " + Reason.of(e));
+            note(store, null, Reason.of(e));
+            Sweep failed = running;
+            running = null;
+            return failed == null ? Result.REFUSED : failed.result().plus(0, 0, 0, 0, 0, 1);
         }
     }
 
     /** Returns why it is unknown what the past needs; empty if it is known. */
     private String whyUnknown(Plan plan, long cutOff) throws FsException, IOException {
         Past past = plan.past;
+        for (ArchiveStore store : rooms.keySet()) {
+            if (KeepPast.hasFutureHorizon(plan.settings, store.id(), context.nowSeconds())) {
+                return store.location() + " has given up its past up to a time in the future, so a clock is or was"
+                        + " wrong. Set the clocks, and repeat --discard-past with a --min-age as long as keep-past";
+            }
+        }
+        if (past.hasVanishedStates()) {
+            return "states of the catalog have vanished while they were read. Check the stores, and prune again";
+        }
         // Only a prune that keeps no past can give up the latest state, because a full store may take no new one.
         if (past.lacksLatest() && !(options.discardsLost && options.discardsPast)) {
             for (Catalog catalog : options.dryRun ? List.<Catalog>of() : past.catalogs()) {
@@ -333,14 +366,14 @@ public final class Prune {
                 past.saveNote(store, plan.statesCutOff());
                 store.damage().set(DamageNotes.LOST_STATES, "");
             }
-            plan.witness.readNotes();
+            
             lost = past.lost(cutOff);
         }
         return lost.isEmpty() ? "" : lost + ". " + Past.LOST_ADVICE;
     }
 
-    private Result sweep(ArchiveStore store, Room room, Plan plan, Wants wants, long keepPast)
-            throws FsException, IOException {
+    private Result sweep(ArchiveStore store, Plan plan, Wants wants) throws FsException, IOException {
+        Room room = Objects.requireNonNull(rooms.get(store));
         // A store that takes no new state would keep the removed files of its latest one for ever.
         boolean givesUpLatest = options.discardsPast
                 && options.minPastSeconds == 0
@@ -349,18 +382,11 @@ public final class Prune {
         Promise usual = Promise.of(
                 store.id(), plan.settings, plan.past, Math.min(plan.keptSeconds, plan.now - options.minPastSeconds));
         Promise promise = givesUpLatest ? want -> want.state() == null ? usual.of(want) : Duty.NONE : usual;
-        Guard guard = () -> {
-            checkVolume(store, keepPast);
-            store.checkLocks();
-            if (unlocked.contains(store) && store.storage().isLocked(ArchiveStore.PRUNE_LOCK)) {
-                throw new IOException(
-                        "another prune may have taken over the store " + store.location() + ": prune again later");
-            }
-        };
+        
         boolean mayWrite = !unlocked.contains(store)
                 && (room == Room.CONTENTS || !store.storage().isRemote());
         try (Join join = Join.of(store, wants, promise, true);
-                Sweep sweep = new Sweep(context, join, plan, !givesUpLatest, mayWrite, guard)) {
+                Sweep sweep = new Sweep(context, join, plan, !givesUpLatest, mayWrite, () -> checkBeforeDeleting(store))) {
             running = sweep;
             sweep.run();
             Result result = sweep.result();
@@ -397,36 +423,32 @@ public final class Prune {
         }
     }
 
-    /** Sets the horizons of stores, so that nothing expects their past any more. A dry run only pretends to. */
-    private ArchiveSettings giveUpPast(Set<ArchiveStore> stores, long seconds) throws FsException {
-        ArchiveSettings.Change change = present -> {
-            ArchiveSettings next = present;
-            for (ArchiveStore store : stores) {
-                next = KeepPast.withHorizon(next, store.id(), seconds);
-            }
-            return next;
-        };
-        return options.dryRun
-                ? change.apply(ArchiveSettings.read(volume))
-                : ArchiveSettings.change(volume, host.clock(), change);
+    /** Returns the settings in which nothing expects the past of the pruned stores any more, if that is to be given up. */
+    private ArchiveSettings withHorizons(ArchiveSettings present) {
+        ArchiveSettings next = present;
+        for (ArchiveStore store : options.discardsPast ? rooms.keySet() : Set.<ArchiveStore>of()) {
+            next = KeepPast.withHorizon(next, store.id(), now - options.minPastSeconds, context.nowSeconds());
+        }
+        return next;
     }
 
     /**
      * Finds out by a silent dry run whether a full store would lose its past and might get no room, and reports that.
      */
-    private boolean makesRoom(Map<ArchiveStore, Room> rooms, long now, long keepPast) throws FsException, IOException {
+    private boolean makesRoom() throws FsException, IOException {
         if (rooms.values().stream().allMatch(Room.CONTENTS::equals)) {
             return true;
         }
         PrintWriter silent = new PrintWriter(Writer.nullWriter());
-        Map<ArchiveStore, Result> trial = new Prune(
-                        context.with(new AgentLog(silent, silent, false)), options.asDryRun())
-                .run(rooms, now, keepPast);
-        for (Map.Entry<ArchiveStore, Result> store : trial.entrySet()) {
+        Prune trial = new Prune(context.with(new AgentLog(silent, silent, false)), options.asDryRun());
+        trial.rooms.putAll(rooms);
+        trial.keepPast = keepPast;
+        trial.now = now;
+        for (Map.Entry<ArchiveStore, Result> store : trial.decideAndSweep().entrySet()) {
             Room room = Objects.requireNonNull(rooms.get(store.getKey()));
             Result would = store.getValue();
             String why = room == Room.CONTENTS
-                            || would.problems > 0
+                            || would.equals(Result.REFUSED)
                             || store.getKey().layout().needsDrives()
                     ? ""
                     : room.whyNotMadeBy(would.bytes, store.getKey());
@@ -439,9 +461,9 @@ public final class Prune {
         return true;
     }
 
-    private static Map<ArchiveStore, Result> refuse(Collection<ArchiveStore> stores) {
+    private Map<ArchiveStore, Result> refuse() {
         Map<ArchiveStore, Result> results = new LinkedHashMap<>();
-        stores.forEach(store -> results.put(store, Result.REFUSED));
+        rooms.keySet().forEach(store -> results.put(store, Result.REFUSED));
         return results;
     }
 
@@ -464,7 +486,16 @@ public final class Prune {
                 Errno.EBUSY, "another prune works on the store " + store.location() + ": wait until it has ended");
     }
 
-    private void checkVolume(ArchiveStore store, long keepPast) throws FsException, IOException {
+    private void checkBeforeDeleting(ArchiveStore store) throws FsException, IOException {
+        checkVolume(store);
+        store.checkLocks();
+        if (unlocked.contains(store) && store.storage().isLocked(ArchiveStore.PRUNE_LOCK)) {
+            throw new IOException(
+                    "another prune may have taken over the store " + store.location() + ": prune again later");
+        }
+    }
+
+    private void checkVolume(ArchiveStore store) throws FsException, IOException {
         Verification.requireRunning(context);
         // The sync makes the changes and removals that prune has seen permanent.
         volume.sync();

@@ -1,18 +1,20 @@
 package org.scoutfs.archive.upkeep;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.gate.Gate;
 import org.scoutfs.archive.gate.Witness;
 import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.archive.segment.Segment;
@@ -21,6 +23,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FormerVersions;
+import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PruneState;
@@ -44,13 +47,16 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     /** A younger segment may belong to a state that is being published. */
     private static final long SEGMENT_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
+    /** Other objects in the folder of the packs are not the archive's. */
+    private static final Pattern PACK = Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
+
     private final ArchiveContext context;
     private final ArchiveStore store;
     private final Prune.Plan plan;
     private final Prune.Options options;
     private final Join join;
     private final Gate gate;
-    private final Prune.Guard guard;
+    private final Prune.Step guard;
     private final Condemned condemned;
     private final PackShrinker shrinker;
     private final JobProgress progress;
@@ -65,8 +71,11 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     /** @param copies the copies of files that go with an object, and are in no other */
     private record Spare(long states, long copies, long bytes) {}
 
-    /** @param mayWrite whether the store takes new packs, and no other prune can run */
-    Sweep(ArchiveContext context, Join join, Prune.Plan plan, boolean asksStates, boolean mayWrite, Prune.Guard guard)
+    /**
+     * @param mayWrite whether the store takes new packs, and no other prune can run
+     * @param guard runs just before objects are deleted, and throws if the decisions are no longer valid
+     */
+    Sweep(ArchiveContext context, Join join, Prune.Plan plan, boolean asksStates, boolean mayWrite, Prune.Step guard)
             throws IOException {
         this.context = context;
         this.store = join.store;
@@ -75,7 +84,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         this.options = plan.options();
         this.guard = guard;
         this.gate = new Gate(context.stores(), store, plan.witness(), asksStates, this::problem);
-        this.condemned = new Condemned(store.storage(), plan.history(), plan.now());
+        this.condemned = new Condemned(context.volume(), store, plan.history(), plan.now());
         this.shrinker = new PackShrinker(context, store, this, mayWrite);
         this.progress = new JobProgress(context.log(), context.clock());
         this.damaged = store.damage().inos();
@@ -99,18 +108,17 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     }
 
     private void sweepStates() throws FsException, IOException {
-        for (CatalogState state : Catalog.of(store, context.stores().host()).allStates()) {
-            if (plan.past().isSpare(state, plan.statesCutOff())) {
-                spare(new ObjectStorage.Info(state.name(), 0, 0), new Spare(1, 0, 0));
-            }
+        Set<CatalogState> own =
+                new HashSet<>(Catalog.of(store, context.stores().host()).allStates());
+        for (CatalogState state : plan.past().spareAmong(own, plan.statesCutOff())) {
+            spare(new ObjectStorage.Info(state.name(), 0, 0), new Spare(1, 0, 0));
         }
         flush();
         saveNote();
     }
 
-    private void saveNote() throws IOException {
-        // A full store takes no note, and needs prune most. States that have expired are not missed.
-        tryToWrite("which states are dropped", () -> plan.past().saveNote(store, plan.statesCutOff()));
+    private boolean saveNote() throws FsException, IOException {
+        return tryToWrite("which states are dropped", () -> plan.past().saveNote(store, plan.statesCutOff()));
     }
 
     private void sweepContents() throws FsException, IOException {
@@ -118,10 +126,10 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             Verification.requireRunning(context);
             if (object.modifiedSeconds() > plan.now() - options.minAgeSeconds()) {
                 kept(wanted.size());
-            } else if (others == null) {
-                sweepUnindexed(object, wanted);
-            } else {
+            } else if (others != null) {
                 sweep(object, wanted, others);
+            } else if (PACK.matcher(object.name()).matches()) {
+                sweepUnindexed(object, wanted);
             }
         });
         shrinker.flush();
@@ -193,13 +201,17 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         line("kept " + Storages.where(store.location(), pack.name()) + " as it is, since its index is cold or damaged");
     }
 
-    /** Gives the copies of a pack their rows in a new one, which leaves that pack spare. */
-    void moved(PackShrinker.Pack pack, Map<CopyLocation, CopyLocation> to) throws FsException, IOException {
-        for (Map.Entry<ObjectName, CopyLocation> copy : pack.staying().entrySet()) {
-            rows.add(copy.getKey(), to.getOrDefault(copy.getValue(), copy.getValue()));
+    /** Gives the copies of some packs their rows in a new one, which leaves these packs spare. */
+    void moved(List<PackShrinker.Pack> packs, Map<CopyLocation, CopyLocation> to) throws FsException, IOException {
+        for (PackShrinker.Pack pack : packs) {
+            for (Map.Entry<ObjectName, CopyLocation> copy : pack.staying().entrySet()) {
+                rows.add(copy.getKey(), to.getOrDefault(copy.getValue(), copy.getValue()));
+            }
         }
-        result = result.plus(0, 0, 0, 0, pack.staying().size(), 0);
-        spare(pack.object(), new Spare(0, pack.dead(), pack.deadBytes()));
+        for (PackShrinker.Pack pack : saveRows() ? packs : List.<PackShrinker.Pack>of()) {
+            result = result.plus(0, 0, 0, 0, pack.staying().size(), 0);
+            spare(pack.object(), new Spare(0, pack.dead(), pack.deadBytes()));
+        }
     }
 
     private void sweepControlData() throws FsException, IOException {
@@ -212,11 +224,16 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
                 delete(table, new Spare(0, 0, 0));
             }
         });
-        forEach("tmp/", left -> {
+        Listing.Visitor leftover = left -> {
             if (left.modifiedSeconds() <= plan.now() - Math.max(options.minAgeSeconds(), Leftovers.OTHERS_SECONDS)) {
                 delete(left, new Spare(0, 1, left.bytes()));
             }
-        });
+        };
+        ObjectStorage.Info probe = join.listed(LargeName.PREFIX + "probe");
+        if (probe != null) {
+            leftover.visit(probe);
+        }
+        forEach("tmp/", leftover);
         forEach(Segment.FOLDER, segment -> {
             if (!plan.past().needsSegment(segment.name()) && segment.modifiedSeconds() < plan.now() - SEGMENT_SECONDS) {
                 spare(segment, new Spare(0, 0, segment.bytes()));
@@ -225,8 +242,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         for (String folder : join.missing.count() == 0 ? FormerVersions.load().folders() : List.<String>of()) {
             forEach(folder, former -> spare(former, new Spare(0, 0, former.bytes())));
         }
-        if (!options.dryRun()) {
-            saveRows();
+        if (saveRows()) {
             tryToWrite("its table", join::compactTable);
         }
     }
@@ -258,84 +274,100 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         }
     }
 
-    private void saveRows() throws IOException {
-        tryToWrite("its table", () -> store.table().add(rows));
-        rows.close();
-    }
-
-    /** Deletes the queued objects that pass the gate. A dry run does not ask it. */
-    void flush() throws FsException, IOException {
-        Map<ObjectStorage.Info, Spare> spare = new LinkedHashMap<>(batch);
-        batch.clear();
-        if (!options.dryRun() && !spare.isEmpty()) {
-            // The gate may take long, and would disagree with decisions that are no longer valid.
-            check();
-            saveRows();
-            Set<String> passed = gate.examine(List.copyOf(spare.keySet()));
-            check();
-            spare.forEach((object, amounts) -> kept(passed.contains(object.name()) ? 0 : amounts.copies));
-            spare.keySet().removeIf(object -> !passed.contains(object.name()));
-            List<CatalogState> states = passed.stream()
-                    .map(CatalogState::parse)
-                    .filter(Objects::nonNull)
-                    .toList();
-            if (!states.isEmpty()) {
-                states.forEach(plan.past()::drop);
-                saveNote();
-            }
-            deleteAll(spare.keySet());
+    private boolean saveRows() throws FsException, IOException {
+        try (rows) {
+            return tryToWrite("its table", () -> store.table().add(rows));
         }
-        spare.forEach((object, amounts) -> {
-            boolean isContents = ObjectStorage.isContents(object.name()) || amounts.copies > 0;
-            result = result.plus(amounts.copies, isContents ? amounts.bytes : 0, amounts.states, 0, 0, 0);
-            if (options.dryRun() && isContents) {
-                line("would remove " + Storages.where(store.location(), object.name()));
-            }
-        });
     }
 
-    /** Deletes objects and the copies of their tables, and takes those that stay out of the set. */
-    private void deleteAll(Set<ObjectStorage.Info> objects) throws IOException {
+    /** Deletes the queued objects that pass the gate, and leaves the others condemned. A dry run does not ask the gate. */
+    void flush() throws FsException, IOException {
+        Map<ObjectStorage.Info, Spare> queued = new LinkedHashMap<>(batch);
+        batch.clear();
+        Set<String> deleted =
+                options.dryRun() || queued.isEmpty() ? Set.of() : deleteAll(examine(List.copyOf(queued.keySet())));
+        for (Map.Entry<ObjectStorage.Info, Spare> object : queued.entrySet()) {
+            String name = object.getKey().name();
+            Spare spare = object.getValue();
+            boolean isContents = ObjectStorage.isContents(name) || spare.copies > 0;
+            if (options.dryRun() || deleted.contains(name)) {
+                result = result.plus(spare.copies, isContents ? spare.bytes : 0, spare.states, 0, 0, 0);
+            } else {
+                condemned.add(name, spare.states, spare.copies, spare.bytes);
+            }
+            if (options.dryRun() && isContents) {
+                line("would remove " + Storages.where(store.location(), name));
+            }
+        }
+    }
+
+    /** Returns the names of the objects that may be deleted now. */
+    private Set<String> examine(List<ObjectStorage.Info> objects) throws FsException, IOException {
+        // The gate may take long, and would disagree with decisions that are no longer valid.
+        check();
+        saveRows();
+        Set<String> passed = new TreeSet<>(gate.examine(objects));
+        check();
+        List<CatalogState> states = passed.stream()
+                .map(CatalogState::parse)
+                .filter(Objects::nonNull)
+                .toList();
+        states.forEach(plan.past()::drop);
+        if (!states.isEmpty() && !saveNote()) {
+            // A full store takes no note, and needs prune most. Only a state that has expired is not missed then.
+            states.stream()
+                    .filter(state -> plan.past().isThinned(state))
+                    .forEach(state -> passed.remove(state.name()));
+        }
+        return passed;
+    }
+
+    /** Deletes objects and the copies of their tables, and returns those that are gone. */
+    private Set<String> deleteAll(Set<String> names) throws FsException, IOException {
+        Set<String> deleted = new HashSet<>(names);
         try {
-            gate.delete(objects.stream().map(ObjectStorage.Info::name).toList());
+            gate.delete(List.copyOf(names));
         } catch (IOException all) {
             int failures = 0;
-            for (ObjectStorage.Info object : List.copyOf(objects)) {
+            for (String name : names) {
                 try {
-                    gate.delete(List.of(object.name()));
+                    gate.delete(List.of(name));
                     failures = 0;
                 } catch (IOException e) {
                     store.checkPresent();
                     if (++failures == MAX_FAILURES) {
                         throw e;
                     }
-                    objects.remove(object);
-                    problem("cannot remove " + Storages.where(store.location(), object.name()) + ": " + Reason.of(e));
+                    deleted.remove(name);
+                    problem("cannot remove " + Storages.where(store.location(), name) + ": " + Reason.of(e));
                 }
             }
         }
-        List<String> tables = objects.stream()
-                .map(ObjectStorage.Info::name)
+        List<String> tables = deleted.stream()
                 .filter(ObjectStorage::isContents)
                 .map(ObjectStorage.TABLES::concat)
                 .toList();
         tryToWrite("the copies of its tables", () -> store.storage().delete(tables));
+        return deleted;
     }
 
-    private void tryToWrite(String what, StoreSet.Step write) throws IOException {
+    /** Returns false if the store has refused the write. A dry run only pretends to write. */
+    private boolean tryToWrite(String what, Prune.Step write) throws FsException, IOException {
         try {
             if (!options.dryRun()) {
                 write.run();
             }
+            return true;
         } catch (IOException e) {
             store.checkPresent();
             store.checkLocks();
             String text = "cannot update " + what + " in " + store.location() + ": " + Reason.of(e);
-            if (options.now()) {
+            if (options.now() && !store.acceptsSmallObject()) {
                 line(text);
             } else {
-                problem(text + "; if the store is full, 'scoutfs archive prune --now' deletes at once");
+                problem(text + (options.now() ? "" : "; if the store is full, 'scoutfs archive prune --now' deletes at once"));
             }
+            return false;
         }
     }
 
@@ -379,7 +411,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
 
     @Override
     public void check() throws FsException, IOException {
-        guard.check();
+        guard.run();
     }
 
     @Override

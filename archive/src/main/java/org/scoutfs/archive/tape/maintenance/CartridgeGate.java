@@ -104,10 +104,12 @@ final class CartridgeGate {
         }
         Map<Witness.Version, List<Witness.Claim>> claims = left.isEmpty() ? Map.of() : ask(tarFile, left);
         Set<Long> offsets = new HashSet<>();
+        boolean reported = false;
         for (Member member : left) {
             for (Witness.Claim claim : claims.getOrDefault(version(member), List.of())) {
                 if (!isServedElsewhere(claim, origin(tarFile, member))) {
-                    if (offsets.isEmpty() && claim.isSure()) {
+                    if (!reported && claim.isSure()) {
+                        reported = true;
                         job.problem(Witness.alert(
                                 job.store(), "cartridge " + label.barcode(), Witness.describe(version(member), claim)));
                     }

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,9 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.upkeep.Prune;
 
 /** A store that has no room for the next state of its catalog. */
 @SuppressWarnings("NullAway.Init")
@@ -47,36 +49,27 @@ class FullStoreTest {
         f.storage.atQuota = true;
     }
 
-    private void assertNothingIsGivenUp() throws Exception {
-        f.assertNothingIsLost();
-        assertThat(f.store.givenUp().notes()).isEmpty();
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void copiesOfRemovedFilesGoAndTheStoreSaysSo(int version) throws Exception {
         make(version);
-        assertThat(f.run(0, 0, false).bytes()).isGreaterThan(PruneFixture.LARGE);
-        assertThat(f.output()).contains("the store is full, so prune gave up");
+        assertThat(f.discardPast().bytes()).isGreaterThan(PruneFixture.LARGE);
+        assertThat(f.output()).contains("the store is full, so prune does not wait for the next state");
         for (CopyLocation location : present) {
             assertThat(f.contents(location)).isNotEmpty();
         }
         f.pass(2 * PruneFixture.DAY);
-        f.run(0, 0, false);
+        f.discardPast();
         for (CopyLocation location : removed) {
             assertThatThrownBy(() -> f.contents(location))
-                    .isInstanceOf(GivenUpObjectException.class)
-                    .hasMessageContaining("to make room");
+                    .isInstanceOf(DamagedObjectException.class);
         }
-        Verifier verifier = f.agent.verifier(f.store, List.of(f.store), false);
-        verifier.verifyAll();
-        verifier.finish();
-        assertThat(verifier.damaged()).isZero();
+        assertThat(f.verify(false).damaged()).as(f::output).isZero();
 
         f.storage.atQuota = false;
         f.publish();
-        f.prune();
-        assertNothingIsGivenUp();
+        f.discardPast();
+        f.assertNothingIsLost();
     }
 
     /** Makes a store whose earlier state alone has a file of some size, and returns the names of its objects. */
@@ -106,13 +99,11 @@ class FullStoreTest {
         f.storage.remote = true;
         refuseAllWrites();
 
-        assertThat(f.prune().problems()).isOne();
-        assertThat(f.output()).contains("deleting 1 state of its past would free 1.0");
+        assertThat(f.discardPast().problems()).isOne();
+        assertThat(f.output()).contains("deleting its past would free 1.0");
         assertThat(f.names("")).isEqualTo(before);
 
-        PruneOptions discarding = f.keepPast(0, 0);
-        Prune.Result result = new Prune(f.volume, f.store, f.agent.host, f.agent.log, discarding).run();
-        assertThat(result.states()).isOne();
+        assertThat(f.run(0, 0, false).states()).isOne();
     }
 
     @Test
@@ -124,9 +115,7 @@ class FullStoreTest {
         f.storage.remote = true;
         refuseAllWrites();
 
-        PruneOptions ordinary = f.keepPast(0, PruneFixture.DAY);
-        Prune.Result result = new Prune(f.volume, f.store, f.agent.host, f.agent.log, ordinary).run();
-        assertThat(result.states()).isOne();
+        assertThat(f.run(0, PruneFixture.DAY, false).states()).isOne();
     }
 
     @ParameterizedTest
@@ -138,7 +127,7 @@ class FullStoreTest {
             refuseAllWrites();
         }
 
-        assertThat(f.run(0, 0, false).bytes()).isGreaterThan(PruneFixture.LARGE);
+        assertThat(f.discardPast().bytes()).isGreaterThan(PruneFixture.LARGE);
     }
 
     @ParameterizedTest
@@ -147,9 +136,12 @@ class FullStoreTest {
         List<String> before = makePast(bytes);
         f.storage.keepsDeleted = keepsDeleted;
 
-        assertThat(f.run(0, 0, false).problems()).isOne();
+        assertThat(f.discardPast().problems()).isOne();
         assertThat(f.output()).contains(why);
         assertThat(f.names("")).isEqualTo(before);
+
+        f.storage.atQuota = false;
+        assertThat(f.run(TestUpkeep.now()).states()).as("the past is still kept").isZero();
     }
 
     @Test
@@ -158,15 +150,15 @@ class FullStoreTest {
         f.storage.remote = true;
         f.volume.unlink(Collections.max(f.volume.inodes.keySet()));
 
-        assertThat(f.run(0, 0, false).bytes()).isGreaterThan(PruneFixture.LARGE);
+        assertThat(f.discardPast().bytes()).isGreaterThan(PruneFixture.LARGE);
     }
 
     @Test
     void aPastThatIsToBeKeptStays() throws Exception {
         make(4);
         f.pass(PruneFixture.DAY);
-        assertThat(f.run(0, 1, false).objects()).isZero();
-        assertNothingIsGivenUp();
+        assertThat(f.run(new Prune.Options(0, 1, false, true, true, false)).objects()).isZero();
+        f.assertNothingIsLost();
     }
 
     @Test
@@ -179,21 +171,74 @@ class FullStoreTest {
                 throw new IOException("timed out");
             }
         };
-        assertThat(f.run(0, 0, false).objects()).isZero();
-        assertNothingIsGivenUp();
+        assertThat(f.discardPast().objects()).isZero();
+        f.assertNothingIsLost();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "catalog/"})
-    void nothingGoesWithoutItsNote(String refused) throws Exception {
-        make(4);
-        f.storage.before = (method, name) -> {
-            if (method.equals("put") && name.startsWith(refused)) {
-                throw new IOException("the quota is exceeded");
-            }
-        };
-        assertThat(f.run(0, 0, false).problems()).isOne();
-        assertThat(f.output()).contains("give it a little more room or quota");
-        assertNothingIsGivenUp();
+    @Test
+    void anOrdinaryPruneDeletesNothingAndNamesTheWayOut() throws Exception {
+        List<String> before = makePast(PruneFixture.LARGE);
+        f.keepPast(0);
+
+        for (int run = 0; run < 2; run++) {
+            f.pass(PruneFixture.WAIT);
+            assertThat(f.usual().problems()).isPositive();
+            assertThat(f.names("")).containsAll(before);
+        }
+
+        assertThat(f.output()).contains("'scoutfs archive prune --now' deletes at once");
+        Prune.Result result = f.run(TestUpkeep.now());
+        assertThat(result.bytes()).isGreaterThan(PruneFixture.LARGE);
+        assertThat(result.problems()).isZero();
+        assertThat(f.verify(false).damaged()).as(f::output).isZero();
+    }
+
+    @Test
+    void whatWasCondemnedBeforeTheStoreGotFullGoesWhenItIsDue() throws Exception {
+        makePast(PruneFixture.LARGE);
+        f.storage.atQuota = false;
+        f.keepPast(0);
+        f.pass(PruneFixture.DAY);
+        f.usual();
+        f.storage.atQuota = true;
+        f.pass(PruneFixture.WAIT);
+
+        assertThat(f.usual().bytes()).isGreaterThan(PruneFixture.LARGE);
+    }
+
+    @Test
+    void aRefusedPruneGivesUpNoPastForLaterOnes() throws Exception {
+        makePast(PruneFixture.LARGE);
+        f.storage.atQuota = false;
+        String latest = f.names(CatalogState.FOLDER).getLast();
+        f.flipByte(latest, 30);
+        assertThat(f.discardPast().problems()).isOne();
+        assertThat(f.output()).contains("nothing is removed");
+        f.flipByte(latest, 30);
+
+        assertThat(f.run(TestUpkeep.now()).states()).isZero();
+
+        f.assertNothingIsLost();
+    }
+
+    @Test
+    void aClockThatWasAheadGivesUpNoFuture() throws Exception {
+        makePast(PruneFixture.LARGE);
+        f.storage.atQuota = false;
+        f.pass(365 * PruneFixture.DAY);
+        f.discardPast();
+        f.pass(-365 * PruneFixture.DAY);
+        long ino = f.archived(100);
+        f.publish();
+        f.volume.unlink(ino);
+        f.publish();
+
+        assertThat(f.run(TestUpkeep.now()).problems()).isOne();
+        assertThat(f.output()).contains("up to a time in the future");
+
+        f.run(new Prune.Options(0, PruneFixture.DAY, false, true, true, false));
+        assertThat(f.run(TestUpkeep.now()).problems()).isZero();
+        assertThat(f.stateNumbers()).containsExactly(1, 2, 3);
+        f.assertNothingIsLost();
     }
 }

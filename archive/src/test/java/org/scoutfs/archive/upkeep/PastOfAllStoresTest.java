@@ -1,4 +1,4 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,15 +15,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.rules.RuledVolume;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.common.value.TimeSpan;
@@ -47,14 +47,16 @@ class PastOfAllStoresTest {
     }
 
     private Prune.Result prune(long id, long keepSeconds, boolean discardsLost) throws Exception {
-        try (Stream<Path> all = Files.walk(f.path(id))) {
+        try (Stream<Path> all = Stream.concat(Files.walk(f.path(A)), Files.walk(f.path(B)))) {
             for (Path path : all.toList()) {
                 Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
             }
         }
-        PruneOptions options = new PruneOptions(0, keepSeconds, false, TimeSpan.FOREVER, discardsLost);
-        List<ArchiveStore> stores = List.of(f.store(A), f.store(B));
-        return new Prune(v.volume, f.store(id), stores, v.host(), v.log, options, Inventory.MEMORY_BYTES).run();
+        set(keepSeconds);
+        confirm();
+        ArchiveContext context = f.context();
+        return TestUpkeep.prune(
+                context, context.stores().store(id), new Prune.Options(0, 0, false, true, false, discardsLost));
     }
 
     @Test
@@ -77,11 +79,11 @@ class PastOfAllStoresTest {
             List<String> earlier = new ArrayList<>();
             f.store(B)
                     .storage()
-                    .forEach("catalog/states/", state -> state.name().contains(latest) || earlier.add(state.name()));
+                    .forEach("catalog/histories/", state -> state.name().contains(latest) || earlier.add(state.name()));
             f.store(B).storage().delete(earlier);
 
             assertThat(prune(B, TimeSpan.FOREVER, true).objects()).isZero();
-            assertThat(v.lines.toString()).contains("giving up lost states");
+            assertThat(v.lines.toString()).doesNotContain("giving up lost states");
             assertThat(prune(B, TimeSpan.FOREVER, false).objects()).isZero();
             assertThat(prune(B, 0, false).objects()).isOne();
         });

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -75,6 +75,9 @@ final class WatchedStorage implements ObjectStorage {
     @Override
     public Upload create(String name, long expectedBytes) throws IOException {
         before.call("create", name);
+        if (atQuota) {
+            throw new IOException("the quota is exceeded");
+        }
         return files.create(name, expectedBytes);
     }
 

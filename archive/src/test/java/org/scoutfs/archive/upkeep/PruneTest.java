@@ -1,13 +1,12 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.scoutfs.archive.prune.PruneFixture.DAY;
-import static org.scoutfs.archive.prune.PruneFixture.HOUR;
-import static org.scoutfs.archive.prune.PruneFixture.LARGE;
+import static org.scoutfs.archive.upkeep.PruneFixture.DAY;
+import static org.scoutfs.archive.upkeep.PruneFixture.HOUR;
+import static org.scoutfs.archive.upkeep.PruneFixture.LARGE;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +19,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.copy.Copier;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.store.Table;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.catalog.CatalogRecord;
@@ -42,7 +48,7 @@ class PruneTest {
 
     private PruneFixture f;
 
-    private void make(int version) throws IOException {
+    private void make(int version) throws Exception {
         f = new PruneFixture(dir, version);
     }
 
@@ -64,10 +70,10 @@ class PruneTest {
         f.assertNothingIsLost();
         Prune.Result result = f.prune(0, HOUR);
         // the removed file still is in a segment of the latest state
-        assertThat(result.summary(false)).matches("removed 3 objects, 10\\d{5} bytes; kept 2");
+        assertThat(result.summary(false)).matches("removed 3 objects, 10\\d{5} bytes, and 1 state; kept 2");
         assertThat(result.states()).isOne();
         f.assertNothingIsLost();
-        assertThat(f.names("tables/")).hasSize(version == 1 ? 0 : 2);
+        assertThat(f.names("tables/")).hasSize(version == 1 ? 1 : 2);
         assertThat(f.output()).startsWith("cut-off: objects written after 1970-01-");
     }
 
@@ -76,7 +82,8 @@ class PruneTest {
     void youngObjectsStay(int version) throws Exception {
         make(version);
         f.volume.unlink(f.archived(100));
-        f.pass(99);
+        f.publish();
+        f.pass(98);
         assertThat(f.prune(101, 0).objects()).isZero();
         assertThat(f.prune(100, 0).objects()).isOne();
     }
@@ -88,10 +95,9 @@ class PruneTest {
         f.publish();
         f.volume.unlink(ino);
         f.publish();
-        AgentFixture ahead = new AgentFixture(dir.resolve("other"));
-        ahead.clock.pass(365 * DAY);
-        Prune.Result result =
-                new Prune(f.volume, f.store, ahead.host, ahead.log, new PruneOptions(DAY, DAY, false)).run();
+        f.agent.clock.skew(365 * DAY);
+
+        Prune.Result result = f.run(DAY, DAY, false);
         assertThat(result.objects() + result.states()).isZero();
     }
 
@@ -117,14 +123,15 @@ class PruneTest {
     @ValueSource(ints = {1, 4})
     void aCopyStaysWhileItsRecordOrInterimRecordIsAboutToBeSet(int version) throws Exception {
         make(version);
+        f.publish();
         long ino = f.volume.create(AgentFixture.bytes(1, 100));
         List<Long> removed = new ArrayList<>();
         f.volume.meanwhile = (call, _) -> {
             if (call == FakeVolume.Call.SET_RECORD) {
                 f.volume.meanwhile = (_, _) -> {};
-                removed.add(pruneNow().objects());
+                removed.add(pruneKeepingNothing(true).objects());
                 f.volume.write(ino, AgentFixture.bytes(2, 100));
-                removed.add(pruneNow().objects());
+                removed.add(pruneKeepingNothing(false).objects());
             }
         };
         f.archive();
@@ -141,14 +148,16 @@ class PruneTest {
         file.moreRecords.clear();
         f.volume.write(ino, new byte[0]);
         f.publish();
-        assertThat(f.prune().objects()).isZero();
+
+        assertThat(f.prune(DAY, 0).objects()).isZero();
         f.pass(DAY);
-        assertThat(f.prune().objects()).isOne();
+        assertThat(f.prune(DAY, 0).objects()).isOne();
     }
 
-    private Prune.Result pruneNow() {
+    private Prune.Result pruneKeepingNothing(boolean now) {
         try {
-            return f.prune();
+            f.keepPast(0);
+            return f.run(new Prune.Options(0, 0, false, now, false, false));
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -157,6 +166,7 @@ class PruneTest {
     @Test
     void anInterimCopyStaysForTheFileAndForAState() throws Exception {
         make(4);
+        f.publish();
         long ino = f.archived(100);
         Map<String, String> records = f.volume.inode(ino).moreRecords;
         records.put(ArchiveRecord.interimName(f.store), records.remove(f.store.recordName()));
@@ -172,13 +182,14 @@ class PruneTest {
     void theCopyOfARepairStaysUntilItIsRecorded() throws Exception {
         make(4);
         long ino = f.archived(LARGE);
+        f.publish();
         CopyLocation second;
         try (VolumeFile file = f.volume.open(ino, Volume.Access.READ)) {
             second = Objects.requireNonNull(new Copier(f.store, () -> false).copy(ino, file, file.state()));
         }
-        assertThat(f.prune().objects()).isZero();
+        assertThat(f.prune(HOUR, 0).objects()).isZero();
         f.pass(HOUR);
-        assertThat(f.prune().objects()).isOne();
+        assertThat(f.prune(HOUR, 0).objects()).isOne();
         assertThat(f.path(second.object())).doesNotExist();
     }
 
@@ -188,22 +199,10 @@ class PruneTest {
         make(version);
         f.volume.inode(f.archived(100)).named = false;
         f.publish();
-        assertThat(f.prune().objects()).isZero();
-    }
 
-    @Test
-    void anObjectThatIsWrittenAgainMeanwhileStays() throws Exception {
-        make(1);
-        long ino = f.archived(100);
-        Path object = f.path(f.place(ino).object());
-        f.volume.unlink(ino);
-        f.storage.before = (method, name) -> {
-            if (method.equals("list") && name.equals("moved/")) {
-                Files.write(object, Files.readAllBytes(object));
-            }
-        };
-        assertThat(f.run(0, 0, false).objects()).isZero();
-        assertThat(object).exists();
+        Prune.Result result = f.run(0, 0, false);
+
+        assertThat(result.objects() + result.problems()).isZero();
     }
 
     @ParameterizedTest
@@ -220,9 +219,10 @@ class PruneTest {
             f.volume.unlink(brief);
             f.pass(2 * HOUR);
 
-            assertThat(f.prune().objects()).isZero();
-            assertThat(f.output()).contains("kept 2 objects that the running agent's next state");
+            assertThat(pruneKeepingNothing(false).objects()).isZero();
             f.publish(read, f.catalog.latest());
+            f.pass(PruneFixture.WAIT);
+            assertThat(pruneKeepingNothing(false).objects()).isZero();
             f.assertNothingIsLost();
 
             f.publish();
@@ -272,6 +272,7 @@ class PruneTest {
                 .hasMessageContaining("run --once");
         assertThat(f.names("packs/")).hasSize(1);
         new History(f.volume, f.store, f.agent.host).begin();
+        f.publish();
         assertThat(f.prune().objects()).isOne();
     }
 
@@ -293,6 +294,7 @@ class PruneTest {
                 throw new IOException("No space left on device");
             }
         };
+
         assertThat(f.prune().objects()).isOne();
     }
 
@@ -310,11 +312,12 @@ class PruneTest {
         String failingPack = f.place(failing).object();
         f.rewrite(failing);
         inos.stream().filter(ino -> ino != failing).forEach(f.volume::unlink);
+        f.publish();
         f.volume.meanwhile = (_, _) -> {
             throw new FsException(Errno.EIO);
         };
         f.storage.before = (method, name) -> {
-            if (method.equals("get") ? name.endsWith(unreadable) : method.equals("delete") && name.equals(locked)) {
+            if (method.matches("get|read") ? name.endsWith(unreadable) : method.equals("delete") && name.equals(locked)) {
                 throw new IOException("Permission denied");
             }
         };
@@ -326,7 +329,7 @@ class PruneTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"catalog/states/", "catalog/segments/"})
+    @ValueSource(strings = {"catalog/histories/", "catalog/segments/"})
     void aDamagedStateKeepsAllContentsUntilItIsOld(String folder) throws Exception {
         make(4);
         long ino = f.archived(100);
@@ -336,15 +339,16 @@ class PruneTest {
         f.pass(2 * DAY);
         assertThat(f.run(0, 0, false).problems()).isOne();
         assertThat(f.catalog.isRebuildRequested()).isTrue();
-        assertThat(f.output()).contains("no contents are removed", "--discard-lost-states");
+        assertThat(f.output()).contains("nothing is removed", "restart the agent");
 
         f.publish(f.read(), null);
         assertThat(f.prune(0, HOUR).problems()).isOne();
+        assertThat(f.output()).contains("--discard-lost-states");
         assertThat(f.names("packs/")).hasSize(1);
         assertThat(f.names("catalog/segments/")).hasSize(2);
         f.pass(HOUR);
-        assertThat(f.prune(0, HOUR).summary(false)).matches("removed 1 objects, \\d+ bytes; kept 0");
-        assertThat(f.output()).containsPattern("removed 1 state of the catalog, and 1 segment with \\d+ bytes");
+        assertThat(f.prune(0, HOUR).summary(false)).matches("removed 1 objects, \\d+ bytes, and 1 state; kept 0");
+        assertThat(f.names("catalog/segments/")).hasSize(1);
     }
 
     @Test
@@ -358,6 +362,7 @@ class PruneTest {
         mostlyDead.subList(1, 10).forEach(f.volume::unlink);
         dead.forEach(f.volume::unlink);
         f.volume.unlink(large);
+        f.publish();
         f.storage.keepsDeleted = "the bucket keeps versions";
         assertThat(f.prune().summary(false)).matches("removed 4 objects, \\d+ bytes; kept 1");
         assertThat(f.names("packs/"))
@@ -373,13 +378,12 @@ class PruneTest {
         f.storage.cold.addAll(f.names("packs/"));
         f.storage.delete(f.names("tables/"));
         f.volume.inode(open).named = false;
-        assertThat(f.prune().objects()).isZero();
-        assertThat(f.output()).contains("has no warm index, and the catalog has no state yet");
+        assertThat(f.prune().problems()).isOne();
+        assertThat(f.output()).contains("the catalog has no state of this volume yet");
 
         f.pass(DAY);
         f.publish();
-        assertThat(f.prune().objects()).isZero();
-        assertThat(f.output()).contains("inode " + open + ", which has no name");
+        assertThat(f.run(0, 0, false).objects()).isZero();
 
         f.volume.unlink(open);
         assertThat(f.prune().objects()).isOne();
@@ -398,7 +402,7 @@ class PruneTest {
         }
         f.pass(DAY);
         List<CatalogRecord> mixed = f.read();
-        mixed.add(PruneFixture.inode(ino, DirentType.DIRECTORY, Map.of(), List.of()));
+        mixed.add(PruneFixture.inode(ino, PruneFixture.item(DirentType.DIRECTORY), Map.of(), List.of()));
         f.publish(mixed, null);
         assertThat(f.prune().objects()).isZero();
     }
@@ -408,16 +412,16 @@ class PruneTest {
         make(4);
         long ino = f.archived(100);
         f.publish();
-        f.volume.root.moreRecords.clear();
-        new History(f.volume, f.store, f.agent.host).begin();
+        f.goBack();
         List<CatalogRecord> records = f.read();
-        records.add(PruneFixture.inode(ino, DirentType.FIFO, Map.of(), null));
+        records.add(PruneFixture.inode(ino, PruneFixture.item(DirentType.FIFO), Map.of(), null));
         f.publish(records, null);
         f.volume.inode(ino).fifo = true;
         f.volume.meanwhile = (_, _) -> {
             throw new AssertionError("it is opened");
         };
-        assertThat(f.prune().objects()).isOne();
+
+        assertThat(f.run(0, 0, false).problems()).isZero();
     }
 
     @ParameterizedTest
@@ -425,6 +429,7 @@ class PruneTest {
     void leftoversGoAndUnknownNamesStay(int version) throws Exception {
         make(version);
         f.archive();
+        f.publish();
         List<String> unknown = List.of("objects/store-0000000000000007", "objects/000/001/notes", "packs/README");
         List<String> leftovers = List.of("objects/probe", "tables/packs/00000/00000000-1.1", "tmp/killed.1");
         for (String name : unknown) {
@@ -440,48 +445,67 @@ class PruneTest {
     }
 
     @Test
-    void aPackWithoutAnIndexDoesNotKeepPruneSearchingARestoredVolume() throws Exception {
+    void aStoreThatIsAwayStopsPrune() throws Exception {
         make(4);
-        f.nextIno = 1L << 44;
         f.volume.unlink(f.archived(100));
-        f.storage.cold.addAll(f.names("packs/"));
-        f.storage.delete(f.names("tables/"));
-        f.pass(DAY);
         f.publish();
-        assertThat(f.prune().objects()).isZero();
-        assertThat(f.output()).contains("too many inode numbers");
+        f.keepPast(0);
+        f.addStore();
+        ArchiveSettings settings = ArchiveSettings.read(f.volume);
+        StoreOpener opener = new StoreOpener(TestContexts.places(List.of(f.store)), f.agent.host, Long.MAX_VALUE / 2);
+        ArchiveContext context = new ArchiveContext(f.volume, opener.openKnown(settings).toSet(settings), f.agent.log);
+
+        assertThatThrownBy(() -> TestUpkeep.prune(context, f.store, TestUpkeep.now()))
+                .hasMessageContaining("while a store is away");
     }
 
     @Test
-    void thinningKeepsTheLastVersionOfEachRemovedFileAndNoOverwrittenOne() throws Exception {
+    void aStoreThatIsBehindKeepsItsLastState() throws Exception {
         make(4);
-        f.pass(DAY - f.agent.clock.seconds() % DAY);
-        long old = f.archived(100);
-        f.publish();
-        f.pass(HOUR);
-        long brief = f.archived(200);
-        CopyLocation overwritten = f.place(brief);
-        f.publish();
-        f.rewrite(brief);
-        List<CopyLocation> last = List.of(f.place(old), f.place(brief));
-        f.volume.unlink(old);
-        f.publish();
-        f.volume.unlink(brief);
+        WatchedStorage behind = f.addStore();
         f.publish();
         f.publish();
-        for (long days : new long[] {2, 40, 47}) {
-            f.pass(days * DAY);
-            f.prune(0, 90 * DAY);
-            assertThat(f.catalog.allStates())
-                    .extracting(CatalogState::number)
-                    .containsExactly(days == 2 ? new Integer[] {0, 1, 2, 4} : new Integer[] {1, 2, 4});
-            assertThat(f.catalog.expected().missing().isEmpty()).isTrue();
-            assertThat(f.store.isMissing(overwritten)).isTrue();
-            for (CopyLocation copy : last) {
-                assertThat(f.contents(copy)).isNotEmpty();
-            }
+        f.copyStates(behind);
+        f.archived(100);
+        f.publish();
+        f.pass(2 * DAY);
+        f.keepPast(DAY);
+
+        new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
+
+        assertThat(f.stateNumbers()).containsExactly(2);
+        assertThat(new Catalog(behind).states()).extracting(CatalogState::number).containsExactly(1);
+        assertThat(new Catalog(behind).verify(_ -> {})).isEmpty();
+    }
+
+    @Test
+    void segmentsGoAlthoughAnotherStoreStillHasTheirExpiredStates() throws Exception {
+        make(4);
+        WatchedStorage other = f.addStore();
+        f.publish();
+        f.publish(f.read(), null);
+        f.copyStates(other);
+        f.pass(2 * DAY);
+
+        f.prune();
+
+        assertThat(f.names(Segment.FOLDER)).hasSize(1);
+        assertThat(new Catalog(other).states()).hasSize(2);
+    }
+
+    @Test
+    void aRowThatLeadsToAnotherFileCostsNoCopy() throws Exception {
+        make(4);
+        CopyLocation one = f.place(f.archived(100));
+        CopyLocation other = f.place(f.archived(100));
+        f.publish();
+        try (Table.Rows rows = new Table.Rows()) {
+            rows.add(one.name(), other);
+            f.store.table().add(rows);
         }
-        f.pass(DAY);
-        assertThat(f.prune(0, 90 * DAY).objects()).isEqualTo(2);
+
+        assertThat(f.run(0, 0, false).problems()).isOne();
+
+        f.assertNothingIsLost();
     }
 }

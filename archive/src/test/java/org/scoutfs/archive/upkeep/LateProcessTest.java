@@ -1,9 +1,9 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.scoutfs.archive.prune.PruneFixture.DAY;
-import static org.scoutfs.archive.prune.PruneFixture.LARGE;
+import static org.scoutfs.archive.upkeep.PruneFixture.DAY;
+import static org.scoutfs.archive.upkeep.PruneFixture.LARGE;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -25,7 +25,10 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume.Call;
 import org.scoutfs.archive.SameThread;
 import org.scoutfs.archive.TestStorage;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.copy.BatchCopies;
 import org.scoutfs.archive.movers.Batch;
 import org.scoutfs.archive.movers.Job;
@@ -46,7 +49,6 @@ import org.scoutfs.archive.store.FileVersion;
 import org.scoutfs.archive.store.ObjectWriter;
 import org.scoutfs.archive.store.StoreGivenAwayException;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -62,7 +64,7 @@ class LateProcessTest {
     }
 
     @BeforeEach
-    void make(@TempDir Path directory) throws IOException {
+    void make(@TempDir Path directory) throws Exception {
         f = new PruneFixture(directory, 4);
     }
 
@@ -92,15 +94,14 @@ class LateProcessTest {
     }
 
     private void pruneDaysLater() throws Exception {
+        f.publish();
         f.pass(2 * DAY);
-        f.prune();
+        assertThat(f.run(0, 0, false).problems()).as(f::output).isZero();
     }
 
     private long repair(long ino) throws Exception {
-        Verifier verifier = f.agent.verifier(f.store, List.of(f.store), true);
-        verifier.verify(ino);
-        verifier.finish();
-        return verifier.damaged();
+        f.volume.batches = true;
+        return f.verify(true, ino).damaged();
     }
 
     private void change(ArchiveSettings.Change change) throws FsException {
@@ -200,19 +201,6 @@ class LateProcessTest {
     }
 
     @Test
-    void aRepairWritesNoListAfterItsLockHasExpired() throws Exception {
-        long ino = f.archived(100);
-        f.agent.release(ino);
-        Path pack = f.path(f.place(ino).object());
-        Files.move(pack, pack.resolveSibling(pack.getFileName() + "0"));
-        hangAt("list", "packs/", f.storage.locks::clear);
-
-        assertThatThrownBy(() -> repair(ino)).hasMessageContaining("has not renewed");
-
-        assertThat(f.names("moved/")).isEmpty();
-    }
-
-    @Test
     void aCheckDropsOnlyTheRecordThatItHasChecked() throws Exception {
         long ino = f.archived(100);
         Files.delete(f.path(f.place(ino).object()));
@@ -282,15 +270,14 @@ class LateProcessTest {
         f.volume.unlink(ino);
         f.publish();
         f.pass(2 * DAY);
-        hangAt("list", "catalog/states", () -> {
+        hangAt("list", "catalog/histories", () -> {
             switch (why) {
                 case "has not renewed" -> f.storage.locks.clear();
                 case "volume" -> f.agent.store().giveTo(77);
                 default -> change(settings -> settings.with(Setting.KEEP_PAST, 90 * DAY));
             }
         });
-        Prune prune = new Prune(f.volume, f.store, f.agent.host, f.agent.log, f.keepPast(DAY, DAY));
-        assertThatThrownBy(prune::run).hasMessageContaining(why);
+        assertThatThrownBy(() -> f.run(DAY, DAY, false)).hasMessageContaining(why);
         assertThat(f.catalog.states()).hasSize(2);
         f.assertNothingIsLost();
     }
@@ -302,11 +289,12 @@ class LateProcessTest {
         f.volume.unlink(ino);
         f.publish();
         f.pass(2 * DAY);
-        hangAt("list", "packs", () -> change(settings -> settings.with(Setting.KEEP_PAST, 90 * DAY)));
-        Prune prune = new Prune(f.volume, f.store, f.agent.host, f.agent.log, f.keepPast(DAY, DAY));
-        assertThatThrownBy(prune::run).hasMessageContaining("keep-past was raised");
-        prune.reportInterruption();
-        assertThat(f.output()).contains("has removed at least 1 state and 0 objects");
+        hangAt("delete", CatalogState.FOLDER, () -> change(settings -> settings.with(Setting.KEEP_PAST, 90 * DAY)));
+        f.keepPast(DAY);
+        Prune prune = new Prune(f.agent.context(f.stores), TestUpkeep.now());
+        assertThatThrownBy(() -> prune.run(f.stores)).hasMessageContaining("keep-past was raised");
+
+        assertThat(prune.removedSoFar()).contains("has removed at least 1 state and 0 objects");
     }
 
     @Test
@@ -314,17 +302,19 @@ class LateProcessTest {
         f.archived(100);
         f.publish();
         f.publish();
-        hangAt("put", "expected/kept", () -> {
+        hangAt("get", ExpectedStates.STATES, () -> {
             f.storage.locks.clear();
             f.publish();
             f.pass(2 * DAY);
-            new Prune(f.volume, f.agent.store(), f.agent.host, f.agent.log, new PruneOptions(0, 0, false)).run();
+            ArchiveStore other = ArchiveStore.open(f.storage, 2);
+            TestUpkeep.prune(f.agent.context(List.of(other)), other, TestUpkeep.now());
+            f.storage.locks.clear();
         });
 
         assertThatThrownBy(() -> f.run(DAY, DAY, false)).hasMessageContaining("taken over");
 
         assertThat(f.catalog.states()).hasSize(1);
-        assertThat(f.catalog.expected().missing().isEmpty()).isTrue();
+        assertThat(f.catalog.missing()).isEmpty();
     }
 
     @Test
@@ -332,7 +322,7 @@ class LateProcessTest {
         f.archived(100);
         f.publish();
         f.archived(100);
-        hangAt("put", "catalog/states", () -> {
+        hangAt("put", "catalog/histories", () -> {
             f.pass(2 * DAY);
             f.run(DAY, 9 * DAY, false);
         });

@@ -1,4 +1,4 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,22 +10,28 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.CatalogMark;
+import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
@@ -39,20 +45,24 @@ import org.scoutfs.libc.NameText;
 final class PruneFixture {
     static final long HOUR = 3600;
     static final long DAY = 24 * HOUR;
+    static final long WAIT = Condemned.WAIT_SECONDS;
     static final int LARGE = PackWriter.FILE_BYTES + 1;
-
-    /** A few lines, so that all sets are in temporary files. */
-    private static final long MEMORY_BYTES = 300;
 
     final AgentFixture agent;
     final FakeVolume volume;
     final WatchedStorage storage;
     final ArchiveStore store;
     final Catalog catalog;
-    long nextIno = 5000;
+    /** The stores of the volume. The first is {@link #store}. */
+    final List<ArchiveStore> stores = new ArrayList<>();
+
+    /** By how much the clock of the agent that writes the states is wrong. */
+    long stateSkew;
+
+    private final List<WatchedStorage> storages = new ArrayList<>();
     private long seq;
 
-    PruneFixture(Path directory, int version) throws IOException {
+    PruneFixture(Path directory, int version) throws FsException, IOException {
         agent = new AgentFixture(directory, version > 1);
         volume = agent.volume;
         if (version == 3) {
@@ -62,10 +72,33 @@ final class PruneFixture {
         storage = new WatchedStorage(agent.root, agent.clock);
         store = ArchiveStore.open(storage, 1);
         catalog = new Catalog(storage, new Random(2)::nextLong);
+        add(store, storage);
+    }
+
+    private void add(ArchiveStore other, WatchedStorage objects) throws FsException {
+        stores.add(other);
+        storages.add(objects);
+        ArchiveSettings.change(volume, agent.clock, settings -> settings.withKnown(other.id(), other.location(), 0));
+    }
+
+    /** Adds a store that gets no contents, and only the states that {@link #copyStates} gives it. */
+    WatchedStorage addStore() throws FsException, IOException {
+        Path root = agent.root.resolveSibling("second");
+        TestStores.createPacked(root, 8, volume.fsid());
+        WatchedStorage objects = new WatchedStorage(root, agent.clock);
+        add(ArchiveStore.open(objects, 1), objects);
+        return objects;
+    }
+
+    void copyStates(WatchedStorage to) throws IOException {
+        new CatalogCopier(new Catalog(to)).catchUp(List.of(catalog), _ -> {});
+        pass(1);
     }
 
     void pass(long seconds) throws IOException {
-        storage.forEach("", _ -> true);
+        for (WatchedStorage objects : storages) {
+            objects.forEach("", _ -> true);
+        }
         agent.clock.pass(seconds);
     }
 
@@ -103,25 +136,32 @@ final class PruneFixture {
                 if (file.record != null) {
                     attributes.put(ArchiveStore.RECORD, file.record);
                 }
-                records.add(inode(ino, DirentType.REGULAR, attributes, null));
+                InodeItem item = item(DirentType.REGULAR);
+                item.setSize(file.bytes.length);
+                item.setDataVersion(file.version);
+                records.add(inode(ino, item, attributes, null));
                 entries.add(new CatalogEntries.Entry(
                         entries.size(), ino, DirentType.REGULAR.code(), NameText.encode("f" + ino)));
             }
         });
-        records.add(inode(1, DirentType.DIRECTORY, Map.of(), List.of(new CatalogInode.Run(0, 1))));
+        records.add(inode(1, item(DirentType.DIRECTORY), Map.of(), List.of(new CatalogInode.Run(0, 1))));
         records.add(new CatalogRecord(1, CatalogRecord.Kind.ENTRIES, 0, new CatalogEntries(entries).encode()));
         SuperBlock superBlock = new SuperBlock();
-        superBlock.setNextIno(nextIno);
+        
         byte[] block = new byte[4096];
         superBlock.write(MemorySegment.ofArray(block), 0);
         records.add(new CatalogRecord(0, CatalogRecord.Kind.VOLUME, 0, block));
         return records;
     }
 
-    static CatalogRecord inode(
-            long ino, DirentType type, Map<String, String> attributes, @Nullable List<CatalogInode.Run> runs) {
+    static InodeItem item(DirentType type) {
         InodeItem item = new InodeItem();
         item.setMode(type.modeBits() | 0600);
+        return item;
+    }
+
+    static CatalogRecord inode(
+            long ino, InodeItem item, Map<String, String> attributes, @Nullable List<CatalogInode.Run> runs) {
         List<CatalogInode.Xattr> xattrs = attributes.entrySet().stream()
                 .map(one -> new CatalogInode.Xattr(NameText.encode(one.getKey()), NameText.encode(one.getValue())))
                 .toList();
@@ -135,24 +175,71 @@ final class PruneFixture {
     }
 
     void publish(List<CatalogRecord> records, @Nullable CatalogState base) throws Exception {
-        try (CatalogUpdate update = catalog.update(base)) {
+        store.raiseVersion();
+        CatalogMark mark = CatalogMark.follow(volume, store, agent.host);
+        boolean goesOn = base != null && base.history().equals(mark.history());
+        try (CatalogUpdate update = catalog.update(mark.history(), goesOn ? base : null)) {
             for (CatalogRecord record : records) {
                 update.add(record);
             }
-            update.publish(++seq, agent.clock.seconds());
+            mark.published(volume, store.id(), update.publish(++seq, agent.clock.seconds() + stateSkew));
         }
         pass(1);
     }
 
-    /** Sets keep-past, and returns the options of an ordinary prune. */
-    PruneOptions keepPast(long minAgeSeconds, long seconds) throws FsException {
-        ArchiveSettings.change(volume, agent.clock, settings -> settings.with(Setting.KEEP_PAST, seconds));
-        return new PruneOptions(minAgeSeconds, seconds, false, seconds);
+    /** Publishes the latest moment again with fewer segments, if it has many. */
+    void merge() throws Exception {
+        CatalogState merged = catalog.merge(Objects.requireNonNull(catalog.latest()));
+        Objects.requireNonNull(CatalogMark.read(volume)).published(volume, store.id(), merged);
     }
 
+    /** The volume goes back to a snapshot with the same files, and an agent begins a new history. */
+    void goBack() throws Exception {
+        volume.root.moreRecords.keySet().removeIf(name -> name.matches(".*_(history\\..*|catalog)"));
+        new History(volume, store, agent.host).begin();
+    }
+
+    /** Lets the time pass until a day begins. */
+    void awaitMidnight() throws IOException {
+        pass(DAY - agent.clock.seconds() % DAY);
+    }
+
+    List<Integer> stateNumbers() throws IOException {
+        return catalog.allStates().stream().map(CatalogState::number).toList();
+    }
+
+    void keepPast(long seconds) throws FsException {
+        ArchiveSettings.change(
+                volume, agent.clock, settings -> KeepPast.confirm(settings.with(Setting.KEEP_PAST, seconds), 0));
+    }
+
+    Prune.Result run(Prune.Options options) throws FsException, IOException {
+        return TestUpkeep.prune(agent.context(stores), store, options);
+    }
+
+    /** Runs the prune of an agent. */
+    Prune.Result usual() throws FsException, IOException {
+        return run(Prune.Options.USUAL);
+    }
+
+    /** Runs {@code prune --discard-past --force --min-age 0}. */
+    Prune.Result discardPast() throws FsException, IOException {
+        return run(new Prune.Options(0, 0, false, true, true, false));
+    }
+
+    /** Runs {@code prune --discard-lost-states --now --min-age 0}. */
+    Prune.Result discardLost() throws FsException, IOException {
+        return run(new Prune.Options(0, 0, false, true, false, true));
+    }
+
+    Findings verify(boolean repair, long... inos) throws Exception {
+        return agent.verify(store, stores, repair, inos);
+    }
+
+    /** Sets keep-past, and runs {@code prune --now}. */
     Prune.Result run(long minAgeSeconds, long keepSeconds, boolean dryRun) throws FsException, IOException {
-        PruneOptions options = new PruneOptions(minAgeSeconds, keepSeconds, dryRun);
-        return new Prune(volume, store, List.of(), agent.host, agent.log, options, MEMORY_BYTES).run();
+        keepPast(keepSeconds);
+        return run(new Prune.Options(minAgeSeconds, 0, dryRun, true, false, false));
     }
 
     Prune.Result prune() throws Exception {
@@ -164,8 +251,9 @@ final class PruneFixture {
         List<String> before = names("");
         Prune.Result announced = run(minAgeSeconds, keepSeconds, true);
         assertThat(names("")).isEqualTo(before);
-        assertThat(run(minAgeSeconds, keepSeconds, false)).isEqualTo(announced);
-        return announced;
+        Prune.Result done = run(minAgeSeconds, keepSeconds, false);
+        assertThat(done).as(this::output).isEqualTo(announced);
+        return done;
     }
 
     List<String> names(String folder) throws IOException {

@@ -1,16 +1,19 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.record.HeaderKeeper;
 import org.scoutfs.archive.restore.Handover;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
 
 /** Only a place that proves to be the store gets its header back. */
 class LostHeaderTest {
@@ -39,7 +42,7 @@ class LostHeaderTest {
 
     @Test
     void theHeaderOfALaterReleaseStays() throws Exception {
-        Files.writeString(f.path("store"), header.replace("archive 4", "archive 99"));
+        Files.writeString(f.path("store"), header.replace("archive " + ArchiveStore.VERSION, "archive 99"));
         assertThat(repair(f.storage)).isFalse();
     }
 
@@ -52,7 +55,7 @@ class LostHeaderTest {
     @Test
     void aStoreThatWasGivenAwayIsNotTakenBack() throws Exception {
         f.publish();
-        Handover.giveToRestored(f.agent.host, f.store, f.catalog.latest(), 99);
+        Handover.giveToRestored(f.agent.host, f.store, f.catalog.latest(), new HistoryId(1L << 60, 0), List.of(), 99);
         Files.delete(f.path("store"));
         assertThat(repair(f.storage)).isFalse();
     }

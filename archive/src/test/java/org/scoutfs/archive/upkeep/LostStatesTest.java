@@ -1,19 +1,18 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.upkeep.Prune;
 
 /** A state that has vanished is damage, and prune keeps what it may need. */
 class LostStatesTest {
@@ -24,7 +23,7 @@ class LostStatesTest {
     @BeforeEach
     void make(@TempDir Path dir) throws Exception {
         f = new PruneFixture(dir, 4);
-        f.catalog.expected().begin();
+        
         f.publish();
         long ino = f.archived(100);
         removed = f.place(ino);
@@ -34,14 +33,11 @@ class LostStatesTest {
     }
 
     private long damaged() throws Exception {
-        Verifier verifier = f.agent.verifier(f.store, List.of(f.store), false);
-        verifier.verifyAll();
-        verifier.finish();
-        return verifier.damaged();
+        return f.verify(false).damaged();
     }
 
     private void lose(int state) throws IOException {
-        Files.delete(f.path(f.names("catalog/states/").get(state)));
+        Files.delete(f.path(f.names("catalog/histories/").get(state)));
     }
 
     @ParameterizedTest
@@ -56,8 +52,8 @@ class LostStatesTest {
         assertThat(f.store.damage().inos()).containsExactly(DamageNotes.LOST_STATES);
         f.pass(PruneFixture.HOUR);
         assertThat(f.prune(0, PruneFixture.HOUR).objects()).isOne();
-        assertThat(f.store.damage().inos()).isEmpty();
         assertThat(damaged()).isZero();
+        assertThat(f.store.damage().inos()).isEmpty();
     }
 
     @Test
@@ -65,11 +61,8 @@ class LostStatesTest {
         f.storage.delete(f.names("catalog/"));
         assertThat(damaged()).isEqualTo(3);
         assertThat(f.store.damage().inos()).containsExactly(DamageNotes.CATALOG, DamageNotes.LOST_STATES);
-        PruneOptions discarding = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true);
-        assertThat(new Prune(f.volume, f.store, f.agent.host, f.agent.log, discarding)
-                        .run()
-                        .objects())
-                .isZero();
+        f.keepPast(PruneFixture.DAY);
+        assertThat(f.discardLost().objects()).isZero();
         assertThat(f.catalog.isRebuildRequested()).isTrue();
         assertThat(damaged()).isEqualTo(3);
     }
@@ -77,18 +70,18 @@ class LostStatesTest {
     @Test
     void anAdministratorCanGiveLostStatesUp() throws Exception {
         lose(0);
-        f.flipByte(f.names("catalog/states/").getFirst(), 30);
-        PruneOptions options = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true);
-        assertThat(new Prune(f.volume, f.store, f.agent.host, f.agent.log, options)
-                        .run()
-                        .objects())
-                .isOne();
+        f.flipByte(f.names("catalog/histories/").getFirst(), 30);
+        f.keepPast(PruneFixture.DAY);
+        assertThat(f.discardLost().problems()).isZero();
         assertThat(f.output()).contains("giving up lost states", "is missing", "is damaged");
+        assertThat(f.stateNumbers()).containsExactly(2);
         assertThat(damaged()).isZero();
+        f.pass(PruneFixture.DAY);
+        assertThat(f.prune(0, PruneFixture.DAY).objects()).isOne();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"expected/kept", "expected/latest"})
+    @ValueSource(strings = {"expected/states", "expected/last"})
     void theLossOfANoteMakesNoPrunedStateMissing(String note) throws Exception {
         f.prune();
         Files.delete(f.path(note));
@@ -97,13 +90,10 @@ class LostStatesTest {
 
     @Test
     void aStateOfALaterFormatIsNotGivenUp() throws Exception {
-        Path state = f.path(f.names("catalog/states/").get(1));
+        Path state = f.path(f.names("catalog/histories/").get(1));
         Files.writeString(state, Files.readString(state).replace("state 1", "state 2"));
-        PruneOptions options = new PruneOptions(0, PruneFixture.DAY, false, Long.MAX_VALUE, true);
-        assertThat(new Prune(f.volume, f.store, f.agent.host, f.agent.log, options)
-                        .run()
-                        .problems())
-                .isOne();
+        f.keepPast(PruneFixture.DAY);
+        assertThat(f.discardLost().problems()).isOne();
         assertThat(state).exists();
         assertThat(f.contents(removed)).hasSize(100);
         assertThat(damaged()).isOne();
@@ -111,13 +101,31 @@ class LostStatesTest {
     }
 
     @Test
-    void theLossOfTheEndedNamesIsDamageToo() throws Exception {
+    void theLossOfAStateThatThinningHasLeftIsDamageToo() throws Exception {
         f.pass(40 * PruneFixture.DAY);
-        f.prune(0, 90 * PruneFixture.DAY);
+        assertThat(f.prune(0, 90 * PruneFixture.DAY).states()).isOne();
         assertThat(damaged()).isZero();
-        f.storage.delete(f.names("catalog/ended/"));
+
+        lose(0);
+
         assertThat(damaged()).isOne();
         assertThat(f.prune(0, 90 * PruneFixture.DAY).problems()).isOne();
         assertThat(f.contents(removed)).hasSize(100);
+    }
+
+    /** As when the store is unmounted for a moment. */
+    @Test
+    void aStateThatIsAwayWhilePruneReadsItKeepsItsSegmentsAndContents() throws Exception {
+        Path state = f.path(f.names(CatalogState.FOLDER).get(1));
+        Path away = f.path("away");
+        f.storage.before = (method, name) -> {
+            if (method.equals("get") && f.path(name).equals(state) && !Files.exists(away)) {
+                Files.move(state, away);
+            }
+        };
+
+        assertThat(f.run(0, PruneFixture.DAY, false).problems()).isOne();
+
+        assertThat(f.output()).contains("nothing is removed", "have vanished");
     }
 }

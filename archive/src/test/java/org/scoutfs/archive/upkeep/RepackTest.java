@@ -1,14 +1,12 @@
-package org.scoutfs.archive.prune;
+package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.scoutfs.archive.prune.PruneFixture.DAY;
+import static org.scoutfs.archive.upkeep.PruneFixture.DAY;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.upkeep.PackShrinker;
+import org.scoutfs.archive.store.Table;
 
 /** Packs shrink, no record changes, and no file loses its contents. */
 @SuppressWarnings("NullAway.Init")
@@ -45,7 +43,7 @@ class RepackTest {
         // only the state needs this one
         f.volume.unlink(inos.get(3));
         assertThat(f.prune().summary(false))
-                .matches("removed 16 objects, \\d+ bytes; kept 4; moved 4 into fuller packs");
+                .matches("removed 16 objects, \\d+ bytes, and 1 state; kept 4; moved 4 into fuller packs");
         assertThat(f.names("packs/")).hasSize(1).doesNotContain(pack);
         assertThat(f.place(inos.getFirst()).object()).isEqualTo(pack);
         assertThat(f.store.version()).isEqualTo(ArchiveStore.VERSION);
@@ -55,7 +53,7 @@ class RepackTest {
         inos.subList(1, 3).forEach(f.volume::unlink);
         f.publish();
         assertThat(f.prune().moved()).isOne();
-        assertThat(f.names("moved/")).hasSize(2);
+        
         f.volume.unlink(inos.getFirst());
         assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 1");
         f.assertNothingIsLost();
@@ -63,21 +61,26 @@ class RepackTest {
         f.publish();
         assertThat(f.prune().objects()).isOne();
         assertThat(f.names("")).noneMatch(name -> name.contains("packs/"));
+        f.prune();
+        assertThat(f.names(Table.FOLDER)).isEmpty();
     }
 
     @Test
-    void withoutACatalogTheRecordsOfFilesAreFollowed() throws Exception {
-        make(dir, 4);
-        f.storage.delete(f.names("catalog/"));
-        f.catalog.expected().clear();
+    void theRecordsOfFilesThatNoStateHasAreFollowed() throws Exception {
+        f = new PruneFixture(dir, 4);
+        f.publish();
+        f.archived(20, 1000).subList(4, 20).forEach(f.volume::unlink);
+
         assertThat(f.prune().moved()).isEqualTo(4);
         assertThat(f.prune().objects()).isZero();
+
         f.assertNothingIsLost();
     }
 
     @Test
     void manySmallPacksBecomeOneWhichDoesNotMoveWithTheNextOnes() throws Exception {
         f = new PruneFixture(dir, 4);
+        f.publish();
         for (int round = 1; round <= 2; round++) {
             for (int i = 1; i < PackShrinker.SMALL_PACKS; i++) {
                 f.archived(100);
@@ -132,62 +135,59 @@ class RepackTest {
             }
         };
         assertThat(f.run(0, 0, false).problems()).isOne();
-        assertThat(f.names("packs/")).containsExactly(pack);
+
+        assertThat(f.names("packs/")).contains(pack);
+        f.assertNothingIsLost();
+        f.storage.before = (_, _) -> {};
+        f.pass(DAY);
+        assertThat(f.run(0, 0, false).problems()).isZero();
+        assertThat(f.names("packs/")).hasSize(1);
         f.assertNothingIsLost();
     }
 
-    private Verifier repair() throws Exception {
-        Verifier verifier = f.agent.verifier(f.store, List.of(f.store), true);
-        verifier.verifyAll();
-        verifier.finish();
-        return verifier;
+    private Findings repair() throws Exception {
+        return f.verify(true);
     }
 
     @ParameterizedTest
-    @CsvSource({"false,lost", "true,lost", "false,swapped", "true,swapped", "false,longer", "true,longer"})
-    void contentsStayAndAreFoundAgainIfTheirListOfMovesFails(boolean onlyInState, String how) throws Exception {
+    @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+    void contentsStayAndAreFoundAgainIfTheTableFails(boolean onlyInState, boolean lost) throws Exception {
         make(dir, 4);
         f.prune();
         CopyLocation first = f.place(inos.getFirst());
         byte[] contents = f.contents(first);
+        List<String> packs = f.names("packs/");
         if (onlyInState) {
             inos.subList(0, 4).forEach(f.volume::unlink);
-        } else {
-            f.storage.delete(f.names("catalog/"));
-            f.catalog.expected().clear();
         }
-        Path list = f.path("moved/" + pack);
-        String written = Files.readString(list);
-        switch (how) {
-            case "lost" -> Files.delete(list);
-            case "swapped" -> Files.writeString(list, written.replace("@0+", "@1072+"));
-            default -> Files.writeString(list, written.replace("+1072", "+1073"));
+        if (lost) {
+            f.storage.delete(f.names(Table.FOLDER));
+        } else {
+            f.flipByte(f.names(Table.FOLDER).getFirst(), 10);
         }
         ArchiveStore reader = f.agent.store();
-        assertThatThrownBy(() -> reader.open(first))
-                .hasMessageContaining(how.equals("lost") ? "verify --all --repair" : "packs/");
+        assertThatThrownBy(() -> reader.open(first)).hasMessageContaining("packs/");
 
         assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 4");
-
-        // With a list in its memory, the store of the fixture would not notice the loss.
-        f.store.moved().write("packs/other", new TreeMap<>());
         assertThat(repair().damaged()).isZero();
-        assertThat(list).hasContent(written);
-        assertThat(f.names("objects/")).as("nothing is copied anew").isEmpty();
+
+        assertThat(f.names("packs/")).as("nothing is copied anew").isEqualTo(packs);
         assertThat(f.contents(first)).isEqualTo(contents);
         reader.open(first).close();
         f.assertNothingIsLost();
     }
 
     @Test
-    void aPackStaysIfItsListReadsBackWrong() throws Exception {
+    void aPackStaysIfTheTableReadsBackWrong() throws Exception {
         make(dir, 4);
         f.storage.before = (method, name) -> {
-            if (method.equals("makeDurable") && name.startsWith("moved/")) {
+            if (method.equals("makeDurable") && name.startsWith(Table.FOLDER)) {
                 f.flipByte(name, 0);
             }
         };
+
         assertThat(f.run(0, 0, false).problems()).isOne();
+
         assertThat(f.names("packs/")).contains(pack);
 
         f.storage.before = (_, _) -> {};
@@ -213,15 +213,15 @@ class RepackTest {
     }
 
     @Test
-    void aPruneThatHasLostItsLockWritesNoListAndDeletesNothing() throws Exception {
+    void aPruneThatHasLostItsLockDeletesNothing() throws Exception {
         make(dir, 4);
         f.storage.before = (method, _) -> {
             if (method.equals("makeDurable")) {
                 f.storage.locks.clear();
             }
         };
-        assertThatThrownBy(() -> f.run(0, 0, false)).hasMessageContaining("another prune may have taken over");
-        assertThat(f.names("moved/")).isEmpty();
+        assertThatThrownBy(() -> f.run(0, 0, false)).hasMessageContaining("may have taken over");
+        
         assertThat(f.names("packs/")).contains(pack);
     }
 

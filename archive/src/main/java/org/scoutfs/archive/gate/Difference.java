@@ -1,19 +1,25 @@
 package org.scoutfs.archive.gate;
 
 import java.io.IOException;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.EntryParts;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 
 /** Looks up in a state each record that the next one has changed, to find out what ends with it. Not thread-safe. */
 final class Difference {
+    private static final Pattern COPY = Pattern.compile("\\bobject=(\\S+)");
+
     private final CatalogLookup own;
     private final CatalogLookup later;
 
@@ -57,12 +63,13 @@ final class Difference {
         if (was == null) {
             return;
         }
-        Set<ArchiveRecord> left = ArchiveRecord.valid(ino, is).keySet();
-        for (ArchiveRecord record : ArchiveRecord.valid(ino, was).keySet()) {
-            boolean stays = left.stream()
-                    .anyMatch(other -> other.store() == record.store() && other.object().equals(record.object()));
-            losesVersion |= !stays || record.covers(was.item()) && !record.covers(is.item());
-        }
+        Map<String, String> left = copies(is);
+        String contents = Long.toUnsignedString(ino) + "."
+                + Long.toUnsignedString(was.item().dataVersion()) + ".";
+        copies(was)
+                .forEach((attribute, copy) -> losesVersion |= !copy.equals(left.get(attribute))
+                        || copy.startsWith(contents)
+                                && was.item().dataVersion() != is.item().dataVersion());
         for (CatalogInode.Run run : EntryParts.of(was)) {
             for (long part = run.first(); part < run.first() + run.count(); part++) {
                 if (!EntryParts.contains(EntryParts.of(is), part)) {
@@ -70,6 +77,18 @@ final class Difference {
                 }
             }
         }
+    }
+
+    /** Returns the name of the contents that each record has. Thinning parses records with other code. */
+    private static Map<String, String> copies(CatalogInode inode) {
+        Map<String, String> copies = new HashMap<>();
+        for (CatalogInode.Xattr xattr : inode.xattrs()) {
+            Matcher copy = COPY.matcher(NameText.decode(xattr.value()));
+            if (NameText.decode(xattr.name()).startsWith(ArchiveStore.RECORD) && copy.find()) {
+                copies.put(NameText.decode(xattr.name()), copy.group(1));
+            }
+        }
+        return copies;
     }
 
     private static void add(@Nullable CatalogRecord entries, InodeSet to) throws FsException {

@@ -196,7 +196,7 @@ public final class Gate {
                 .toList());
         Set<String> reported = new HashSet<>();
         for (Doubt doubt : doubts) {
-            
+
             if (Collections.disjoint(doubt.others, sound)) {
                 passed.remove(doubt.object);
                 if (doubt.claim.isSure() && reported.add(doubt.object)) {

@@ -187,19 +187,26 @@ public final class Witness {
     /** Returns whether the next state has each inode and each archived version of a state. If so, the state may go. */
     public boolean losesNothing(CatalogState state, CatalogLookup own, CatalogState next, CatalogLookup later)
             throws FsException, IOException {
+        // A merge publishes the same moment again, with fewer segments. The seq alone does not show that, because it
+        // stays the same while a host has a transaction open.
+        boolean isMerge = next.number() == state.number() + 1
+                && next.seq() == state.seq()
+                && next.unixSeconds() == state.unixSeconds()
+                && later.segments().size() < own.segments().size();
         boolean same = next.history().equals(state.history())
                 && next.number() > state.number()
                 && !next.thinned()
                 && !state.thinned()
-                // A merge publishes the same moment again.
-                && (state.seq() == next.seq() && state.seq() != 0 || !new Difference(own, later).losesSomething());
+                && (isMerge || !new Difference(own, later).losesSomething());
         if (same) {
             repeated.add(state);
         }
         return same;
     }
 
-    /** Returns the segments of the states that a store has now, may yet copy from another, or that are being written. */
+    /**
+     * Returns the segments of the states that a store has now, may yet copy from another, or that are being written.
+     */
     Set<String> namedSegments(ArchiveStore store) throws IOException {
         Set<String> named = new HashSet<>();
         Set<CatalogState> read = new HashSet<>();
@@ -237,7 +244,8 @@ public final class Witness {
 
     /**
      * Returns the states that speak for the past of a store. A version that was written before the cut-off, and lived
-     * after it, lived at the cut-off. So the states up to the first of a later moment are enough. The last one is asked too.
+     * after it, lived at the cut-off. So the states up to the first of a later moment are enough. The last one is asked
+     * too.
      */
     private List<CatalogState> asked(long store) throws FsException, IOException {
         if (asked.containsKey(store)) {
@@ -328,7 +336,9 @@ public final class Witness {
                 && (version.number == inode.item().dataVersion()
                         || next != null
                                 && next.history().equals(state.history())
-                                && Long.compareUnsigned(version.number, inode.item().dataVersion()) < 0
+                                && Long.compareUnsigned(
+                                                version.number, inode.item().dataVersion())
+                                        < 0
                                 && isLatest(version, all));
         return records.isEmpty() && !mayCome || !tree.has(version.ino)
                 ? Optional.empty()

@@ -25,7 +25,6 @@ public final class KeepPast {
     // These lines of the settings are no Setting, because nobody sets them.
     private static final String CONFIRMED_AT = "keep-past-confirmed-at";
     private static final String CONFIRMED = "keep-past-confirmed";
-    
 
     private KeepPast() {}
 

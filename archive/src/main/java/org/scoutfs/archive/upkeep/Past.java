@@ -314,8 +314,9 @@ public final class Past {
         damaged.entrySet().stream()
                 .filter(state -> endOf(state.getKey()) > cutOff && !isDropped(state.getKey()))
                 .findFirst()
-                .ifPresent(state -> parts.add("the state of " + LocalTimes.text(state.getKey().unixSeconds())
-                        + " cannot be read (" + state.getValue().getMessage() + ")"));
+                .ifPresent(state -> parts.add(
+                        "the state of " + LocalTimes.text(state.getKey().unixSeconds()) + " cannot be read ("
+                                + state.getValue().getMessage() + ")"));
         return String.join(", and ", parts);
     }
 

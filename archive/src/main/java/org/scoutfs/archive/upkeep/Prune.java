@@ -366,7 +366,7 @@ public final class Prune {
                 past.saveNote(store, plan.statesCutOff());
                 store.damage().set(DamageNotes.LOST_STATES, "");
             }
-            
+
             lost = past.lost(cutOff);
         }
         return lost.isEmpty() ? "" : lost + ". " + Past.LOST_ADVICE;
@@ -382,11 +382,12 @@ public final class Prune {
         Promise usual = Promise.of(
                 store.id(), plan.settings, plan.past, Math.min(plan.keptSeconds, plan.now - options.minPastSeconds));
         Promise promise = givesUpLatest ? want -> want.state() == null ? usual.of(want) : Duty.NONE : usual;
-        
+
         boolean mayWrite = !unlocked.contains(store)
                 && (room == Room.CONTENTS || !store.storage().isRemote());
         try (Join join = Join.of(store, wants, promise, true);
-                Sweep sweep = new Sweep(context, join, plan, !givesUpLatest, mayWrite, () -> checkBeforeDeleting(store))) {
+                Sweep sweep =
+                        new Sweep(context, join, plan, !givesUpLatest, mayWrite, () -> checkBeforeDeleting(store))) {
             running = sweep;
             sweep.run();
             Result result = sweep.result();
@@ -423,7 +424,9 @@ public final class Prune {
         }
     }
 
-    /** Returns the settings in which nothing expects the past of the pruned stores any more, if that is to be given up. */
+    /**
+     * Returns the settings in which nothing expects the past of the pruned stores any more, if that is to be given up.
+     */
     private ArchiveSettings withHorizons(ArchiveSettings present) {
         ArchiveSettings next = present;
         for (ArchiveStore store : options.discardsPast ? rooms.keySet() : Set.<ArchiveStore>of()) {

@@ -48,7 +48,8 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     private static final long SEGMENT_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
     /** Other objects in the folder of the packs are not the archive's. */
-    private static final Pattern PACK = Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
+    private static final Pattern PACK =
+            Pattern.compile(PackWriter.PREFIX + "\\p{XDigit}+/\\p{XDigit}+-[\\p{XDigit}.]+");
 
     private final ArchiveContext context;
     private final ArchiveStore store;
@@ -280,7 +281,9 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         }
     }
 
-    /** Deletes the queued objects that pass the gate, and leaves the others condemned. A dry run does not ask the gate. */
+    /**
+     * Deletes the queued objects that pass the gate, and leaves the others condemned. A dry run does not ask the gate.
+     */
     void flush() throws FsException, IOException {
         Map<ObjectStorage.Info, Spare> queued = new LinkedHashMap<>(batch);
         batch.clear();
@@ -315,9 +318,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         states.forEach(plan.past()::drop);
         if (!states.isEmpty() && !saveNote()) {
             // A full store takes no note, and needs prune most. Only a state that has expired is not missed then.
-            states.stream()
-                    .filter(state -> plan.past().isThinned(state))
-                    .forEach(state -> passed.remove(state.name()));
+            states.stream().filter(state -> plan.past().isThinned(state)).forEach(state -> passed.remove(state.name()));
         }
         return passed;
     }
@@ -365,7 +366,10 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             if (options.now() && !store.acceptsSmallObject()) {
                 line(text);
             } else {
-                problem(text + (options.now() ? "" : "; if the store is full, 'scoutfs archive prune --now' deletes at once"));
+                problem(text
+                        + (options.now()
+                                ? ""
+                                : "; if the store is full, 'scoutfs archive prune --now' deletes at once"));
             }
             return false;
         }

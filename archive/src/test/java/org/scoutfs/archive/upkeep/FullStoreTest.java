@@ -61,8 +61,7 @@ class FullStoreTest {
         f.pass(2 * PruneFixture.DAY);
         f.discardPast();
         for (CopyLocation location : removed) {
-            assertThatThrownBy(() -> f.contents(location))
-                    .isInstanceOf(DamagedObjectException.class);
+            assertThatThrownBy(() -> f.contents(location)).isInstanceOf(DamagedObjectException.class);
         }
         assertThat(f.verify(false).damaged()).as(f::output).isZero();
 
@@ -141,7 +140,9 @@ class FullStoreTest {
         assertThat(f.names("")).isEqualTo(before);
 
         f.storage.atQuota = false;
-        assertThat(f.run(TestUpkeep.now()).states()).as("the past is still kept").isZero();
+        assertThat(f.run(TestUpkeep.now()).states())
+                .as("the past is still kept")
+                .isZero();
     }
 
     @Test
@@ -157,7 +158,8 @@ class FullStoreTest {
     void aPastThatIsToBeKeptStays() throws Exception {
         make(4);
         f.pass(PruneFixture.DAY);
-        assertThat(f.run(new Prune.Options(0, 1, false, true, true, false)).objects()).isZero();
+        assertThat(f.run(new Prune.Options(0, 1, false, true, true, false)).objects())
+                .isZero();
         f.assertNothingIsLost();
     }
 

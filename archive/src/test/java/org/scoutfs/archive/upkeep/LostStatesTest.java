@@ -23,7 +23,7 @@ class LostStatesTest {
     @BeforeEach
     void make(@TempDir Path dir) throws Exception {
         f = new PruneFixture(dir, 4);
-        
+
         f.publish();
         long ino = f.archived(100);
         removed = f.place(ino);

@@ -59,7 +59,7 @@ class ParallelPruneTest {
         assertThat(prune(f, keepSeconds).problems()).as(f.output()).isZero();
         f.storage.before = (_, _) -> {};
         f.assertNothingIsLost();
-        
+
         return requests.size();
     }
 
@@ -78,8 +78,7 @@ class ParallelPruneTest {
     void theRowsOfRemovedFilesAddNoRoundTrips(@TempDir Path dir) throws Exception {
         int few = roundTripsWithUnneededRows(dir.resolve("few"), MINUTES);
 
-        assertThat(roundTripsWithUnneededRows(dir.resolve("many"), 3 * MINUTES))
-                .isLessThan(few + MINUTES / 2);
+        assertThat(roundTripsWithUnneededRows(dir.resolve("many"), 3 * MINUTES)).isLessThan(few + MINUTES / 2);
     }
 
     private static int roundTripsWithUnneededRows(Path dir, int minutes) throws Exception {
@@ -111,5 +110,4 @@ class ParallelPruneTest {
         assertThat(prune(f, 90 * DAY).problems()).isZero();
         f.assertNothingIsLost();
     }
-
 }

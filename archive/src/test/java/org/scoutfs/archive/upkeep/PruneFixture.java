@@ -60,7 +60,9 @@ final class PruneFixture {
     long stateSkew;
 
     private final List<WatchedStorage> storages = new ArrayList<>();
-    private long seq;
+
+    /** That of the last state. */
+    long seq;
 
     PruneFixture(Path directory, int version) throws FsException, IOException {
         agent = new AgentFixture(directory, version > 1);
@@ -147,7 +149,7 @@ final class PruneFixture {
         records.add(inode(1, item(DirentType.DIRECTORY), Map.of(), List.of(new CatalogInode.Run(0, 1))));
         records.add(new CatalogRecord(1, CatalogRecord.Kind.ENTRIES, 0, new CatalogEntries(entries).encode()));
         SuperBlock superBlock = new SuperBlock();
-        
+
         byte[] block = new byte[4096];
         superBlock.write(MemorySegment.ofArray(block), 0);
         records.add(new CatalogRecord(0, CatalogRecord.Kind.VOLUME, 0, block));

@@ -317,7 +317,9 @@ class PruneTest {
             throw new FsException(Errno.EIO);
         };
         f.storage.before = (method, name) -> {
-            if (method.matches("get|read") ? name.endsWith(unreadable) : method.equals("delete") && name.equals(locked)) {
+            if (method.matches("get|read")
+                    ? name.endsWith(unreadable)
+                    : method.equals("delete") && name.equals(locked)) {
                 throw new IOException("Permission denied");
             }
         };
@@ -453,7 +455,8 @@ class PruneTest {
         f.addStore();
         ArchiveSettings settings = ArchiveSettings.read(f.volume);
         StoreOpener opener = new StoreOpener(TestContexts.places(List.of(f.store)), f.agent.host, Long.MAX_VALUE / 2);
-        ArchiveContext context = new ArchiveContext(f.volume, opener.openKnown(settings).toSet(settings), f.agent.log);
+        ArchiveContext context =
+                new ArchiveContext(f.volume, opener.openKnown(settings).toSet(settings), f.agent.log);
 
         assertThatThrownBy(() -> TestUpkeep.prune(context, f.store, TestUpkeep.now()))
                 .hasMessageContaining("while a store is away");
@@ -474,7 +477,9 @@ class PruneTest {
         new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
 
         assertThat(f.stateNumbers()).containsExactly(2);
-        assertThat(new Catalog(behind).states()).extracting(CatalogState::number).containsExactly(1);
+        assertThat(new Catalog(behind).states())
+                .extracting(CatalogState::number)
+                .containsExactly(1);
         assertThat(new Catalog(behind).verify(_ -> {})).isEmpty();
     }
 

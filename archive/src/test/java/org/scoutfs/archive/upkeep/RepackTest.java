@@ -53,7 +53,7 @@ class RepackTest {
         inos.subList(1, 3).forEach(f.volume::unlink);
         f.publish();
         assertThat(f.prune().moved()).isOne();
-        
+
         f.volume.unlink(inos.getFirst());
         assertThat(f.prune().summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 1");
         f.assertNothingIsLost();
@@ -221,7 +221,7 @@ class RepackTest {
             }
         };
         assertThatThrownBy(() -> f.run(0, 0, false)).hasMessageContaining("may have taken over");
-        
+
         assertThat(f.names("packs/")).contains(pack);
     }
 

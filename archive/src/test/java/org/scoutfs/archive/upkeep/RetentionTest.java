@@ -59,8 +59,7 @@ class RetentionTest {
         }
 
         // The times are those at which the states have ended, so the last of each hour or day stays.
-        assertThat(left(TimeSpan.FOREVER, 50 * DAY))
-                .containsExactly(8, 11, 14, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26);
+        assertThat(left(TimeSpan.FOREVER, 50 * DAY)).containsExactly(8, 11, 14, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26);
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.RandomTree;
+import org.scoutfs.archive.gate.Witness;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.ObjectName;
@@ -104,6 +105,22 @@ class ThinningTest {
     }
 
     @Test
+    void theWitnessComparesStatesWithTheSameSeq() throws Exception {
+        long ino = f.archived(100);
+        f.publish();
+        f.volume.unlink(ino);
+        f.seq--;
+        f.publish();
+        CatalogState first = f.catalog.states().getFirst();
+        CatalogState next = f.catalog.states().getLast();
+
+        Witness witness = new Witness(f.volume, f.stores, f.agent.host);
+
+        assertThat(witness.losesNothing(first, f.catalog.lookup(first), next, f.catalog.lookup(next)))
+                .isFalse();
+    }
+
+    @Test
     void contentsGoInTheRunThatThinsOutTheFirstKeptStates() throws Exception {
         f.volume.unlink(f.archived(100));
         f.pass(10 * DAY);
@@ -158,14 +175,21 @@ class ThinningTest {
     private CatalogRecord archived(CatalogRecord record) {
         try {
             CatalogInode inode = record.kind() == CatalogRecord.Kind.INODE ? CatalogInode.decode(record.value()) : null;
-            if (inode == null || !Modes.isRegular(inode.item().mode()) || inode.item().dataVersion() % 2 != 0) {
+            if (inode == null
+                    || !Modes.isRegular(inode.item().mode())
+                    || inode.item().dataVersion() % 2 != 0) {
                 return record;
             }
             ObjectName name = new ObjectName(record.ino(), inode.item().dataVersion(), "ab".repeat(32));
-            ArchiveRecord copy = new ArchiveRecord(8, new CopyLocation(name, null), inode.item().size(), Timespec.ZERO, 0);
+            ArchiveRecord copy = new ArchiveRecord(
+                    8, new CopyLocation(name, null), inode.item().size(), Timespec.ZERO, 0);
             CatalogInode.Xattr xattr =
                     new CatalogInode.Xattr(NameText.encode(ArchiveRecord.name(8)), NameText.encode(copy.text()));
-            return new CatalogRecord(record.ino(), record.kind(), 0, inode.withXattrs(List.of(xattr)).encode());
+            return new CatalogRecord(
+                    record.ino(),
+                    record.kind(),
+                    0,
+                    inode.withXattrs(List.of(xattr)).encode());
         } catch (FsException e) {
             throw new AssertionError(e);
         }

@@ -19,6 +19,7 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PruneState;
@@ -199,6 +200,25 @@ class TwoRunsTest {
         f.keepPast(DAY);
 
         assertWaitBeginsAgain();
+    }
+
+    @Test
+    void aListThatExceedsTheMemoryIsReadBack() throws Exception {
+        HistoryId history = new HistoryId(1, 0);
+        String prefix = "packs/" + "0".repeat(100);
+        try (Condemned first = new Condemned(f.volume, f.store, history, 0)) {
+            for (int i = 0; i < 120_000; i++) {
+                first.add(prefix + i, 0, 1, 0);
+            }
+            first.write();
+        }
+
+        try (Condemned second = new Condemned(f.volume, f.store, history, WAIT)) {
+            second.read();
+            for (int i = 0; i < 240_000; i += 997) {
+                assertThat(second.isDue(prefix + i)).isEqualTo(i < 120_000);
+            }
+        }
     }
 
     @Test

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.SameThread;
+import org.scoutfs.archive.TestStores;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.copy.Archiver;
@@ -30,22 +31,31 @@ import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.tape.TapeFixture;
+import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.upkeep.Retirement;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
+import org.scoutfs.error.FsException;
 import org.scoutfs.tape.sim.Timing;
 
 /**
- * A small site with tape, and a directory store that has shrunk packs and an inherited past. It knows what all states
- * and files should read as.
+ * A small site with tape, and a directory store that has a shrunk pack and an inherited past. Some of the past has
+ * expired for a command that runs {@linkplain #later later}. The site knows what the files and the rest should read as.
  */
 final class AgedSite {
     static final long DAY = 86_400;
 
+    /** The value of keep-past. */
+    static final long KEEP = 10 * DAY;
+
+    private static final String GROWING = "dir/growing-large";
+    private static final long WAIT = 3 * DAY;
     private static final int LARGE = PackWriter.FILE_BYTES + 1;
 
     final TapeFixture site;
@@ -55,7 +65,15 @@ final class AgedSite {
     final Map<Path, byte[]> first = new HashMap<>();
 
     private final Map<String, Long> files = new TreeMap<>();
+
+    /** The first state that has not expired. */
+    private CatalogState firstKept;
+
+    private long lastSeq;
+    private long retired;
+
     private Set<String> past = Set.of();
+    private long cutOff;
 
     AgedSite(Path directory) throws Exception {
         site = new TapeFixture(directory, Timing.NONE, 2);
@@ -70,29 +88,72 @@ final class AgedSite {
     void build(boolean encrypted) throws Exception {
         site.addStore("A", 3, 40 * TapeFixture.MIB, RepackSite.LIMITS);
         site.addDirectoryStore("old");
-        change(List.of("inherited", "inherited-large"), List.of());
+        List<String> dead = List.of("a", "b", "c", "d");
+        change(Stream.concat(dead.stream(), Stream.of("moved")).toList(), List.of());
+        change(List.of("expired-large"), dead);
+        jobs.keepPast(0);
+        assertThat(prune(1, TestUpkeep.now(), 0).moved()).isOne();
+        assertThat(prune(0, TestUpkeep.now(), 0).objects()).isPositive();
+        assertThat(jobs.job("repack", "A0")).endsWith("ok");
+        jobs.keepPast(KEEP);
+
+        change(
+                List.of("inherited", "inherited-large", "kept", "kept-large", "removed", "removed-large", GROWING),
+                List.of("expired-large"));
+        firstKept = Catalog.of(jobs.store(), site.host).latest();
+        cutOff = site.host.clock().wallTime().seconds();
+        site.pause(10);
         change(List.of(), List.of("inherited", "inherited-large"));
         if (encrypted) {
             site.addEncryptedStore("heir");
         } else {
             site.addDirectoryStore("heir");
         }
-        List<String> dead = List.of("a", "b", "c", "d");
-        change(Stream.concat(dead.stream(), Stream.of("moved")).toList(), List.of());
-        change(List.of("kept", "kept-large", "removed", "removed-large"), dead);
-        assertThat(prune(heir(), 0).moved()).isOne();
-        assertThat(prune(jobs.store(), 0).objects()).isPositive();
-        assertThat(jobs.job("repack", "A0")).endsWith("ok");
-
+        change(List.of(), List.of());
         ArchiveContext context = context();
         List<ArchiveStore> stores = context.stores().all();
         assertThat(new Retirement(context, stores.get(1), stores.get(2)).run().failed())
                 .isZero();
+        retired = stores.get(1).id();
         site.places.remove(1);
+        ageContents();
+        site.write(files.get(GROWING), LARGE, 10);
+        change(List.of(), List.of());
         change(List.of("brief", "brief-large"), List.of("moved", "removed", "removed-large"));
         change(List.of(), List.of("brief", "brief-large"));
         site.release(List.copyOf(files.values()));
+        lastSeq = Catalog.of(heir(), site.host).latest().seq();
         past = readPast();
+    }
+
+    /** Returns by how much a clock has to be ahead, so that the first states expire. */
+    long later() {
+        return cutOff + KEEP - site.host.clock().wallTime().seconds();
+    }
+
+    /** Thins out the states, and adds some that are not thinned yet. */
+    void thin() throws Exception {
+        for (int store : List.of(0, 1)) {
+            assertThat(prune(store, TestUpkeep.now(), 2 * DAY).states()).isPositive();
+        }
+        change(List.of("late"), List.of());
+        site.release(List.of(files.get("late")));
+    }
+
+    /**
+     * Has both stores condemn what expires, three days before it does. The list before that has all of the past, since
+     * keep-past was shorter.
+     */
+    void condemn() throws Exception {
+        for (long keep : List.of(DAY, KEEP - WAIT)) {
+            jobs.keepPast(keep);
+            for (int store : List.of(0, 1)) {
+                Prune.Result result = prune(store, Prune.Options.USUAL, later() - WAIT);
+                assertThat(result.condemned().states()).as("%s", site.lines).isPositive();
+            }
+            rememberControlObjects();
+        }
+        jobs.keepPast(KEEP);
     }
 
     private void change(List<String> created, List<String> removed) throws Exception {
@@ -103,12 +164,17 @@ final class AgedSite {
             jobs.remove(name, files.remove(name));
         }
         site.archive();
+        jobs.stamp();
+        rememberControlObjects();
+    }
+
+    private void rememberControlObjects() throws IOException {
         for (Path object : controlObjects()) {
             first.putIfAbsent(object, Files.readAllBytes(object));
         }
     }
 
-    /** Adds a file that the heir has, and no state. */
+    /** Adds a file that the heir has had for long, and no state. */
     void addFileWithoutState() throws Exception {
         files.put("new", site.create("new", 1000));
         site.volume.sync();
@@ -120,6 +186,9 @@ final class AgedSite {
                 new Archiver(new Staging(context), heir, history, new CopyOptions(0, true, 1), new SameThread())) {
             site.await("the file is archived", () -> archiver.pass(false) == 0 && site.copies(files.get("new")) == 1);
         }
+        Path pack = TestStores.path(
+                heir, ArchiveRecord.of(site.facts(files.get("new")), heir).location());
+        Files.setLastModifiedTime(pack, FileTime.fromMillis(1000));
     }
 
     ArchiveStore heir() throws IOException {
@@ -142,72 +211,101 @@ final class AgedSite {
         return objects;
     }
 
-    /** Makes all objects old enough for prune. States keep the times in their names. */
-    void age() throws IOException {
+    /** Makes the contents older than the cut-off, so that their age does not keep them. They all lived at it. */
+    private void ageContents() throws IOException {
         for (Path place : site.places) {
-            try (Stream<Path> all = Files.walk(place)) {
-                for (Path path : all.toList()) {
-                    Files.setLastModifiedTime(path, FileTime.fromMillis(1000));
+            new DirectoryStorage(place, 1).forEach("", object -> {
+                if (ObjectStorage.isContents(object.name())) {
+                    Files.setLastModifiedTime(place.resolve(object.name()), FileTime.fromMillis(1000));
                 }
-            }
+                return true;
+            });
         }
     }
 
-    Prune.Result prune(ArchiveStore store, long keepSeconds) throws Exception {
-        age();
-        return new Prune(site.volume, store, site.host, site.log, new PruneOptions(0, keepSeconds, false)).run();
+    Prune.Result prune(int store, Prune.Options options, long laterSeconds) throws Exception {
+        jobs.stamp();
+        ArchiveContext context = jobs.context(laterSeconds);
+        return TestUpkeep.prune(context, context.stores().all().get(store), options);
     }
 
-    /** Each store by itself has all files, and all states with their contents. */
-    void assertNothingIsLost() throws Exception {
-        assertThat(readPast()).as("%s", site.lines).containsAll(past);
+    Findings verify(int store, boolean repair) throws Exception {
+        ArchiveContext context = jobs.context(later());
+        return TestUpkeep.verify(
+                context, context.stores().all().get(store), new Verification.Options(repair, false, null));
+    }
+
+    /** Each store by itself has all kept states with their contents, and the heir has all files. */
+    void assertStoresHaveAll() throws Exception {
+        Set<String> lost = new TreeSet<>(past);
+        lost.removeAll(readPast());
+        assertThat(lost).withFailMessage("lost %s%n%s", lost, site.lines).isEmpty();
         for (long ino : files.values()) {
-            read(heir(), ArchiveRecord.of(site.facts(ino), heir()));
+            read(heir(), ArchiveRecord.of(site.facts(ino), heir()).location());
         }
+    }
+
+    /** Also stages all files from tape, which ends the use of the heir. */
+    void assertNothingIsLost() throws Exception {
+        assertStoresHaveAll();
         site.places.removeLast();
         site.stageOnly = true;
         site.start(0);
         site.assertRight(List.copyOf(files.values()));
     }
 
+    /** Returns each inode and each copy of the kept states with its last moment, and reads the copies. */
     private Set<String> readPast() throws Exception {
         Set<String> found = new TreeSet<>();
         for (ArchiveStore store : site.stores()) {
-            readStates(store, null, found);
-            for (Inheritance inherited : Inheritance.in(store)) {
-                readStates(store, inherited, found);
+            Map<Object, Long> lastSeqs = new HashMap<>();
+            Set<ArchiveRecord> records = new HashSet<>();
+            Catalog catalog = Catalog.of(store, site.host);
+            for (CatalogState state : new TreeSet<>(catalog.states()).tailSet(firstKept)) {
+                catalog.source(state).forEach(item -> {
+                    if (item.kind() == CatalogRecord.Kind.INODE) {
+                        lastSeqs.put("inode " + item.ino(), state.seq());
+                        for (ArchiveRecord record : recordsFor(store, item)) {
+                            lastSeqs.put(record.object(), state.seq());
+                            records.add(record);
+                        }
+                    }
+                });
+            }
+            // Later agents add states with all that the last one has.
+            lastSeqs.forEach((what, seq) -> found.add(store.id() + " " + what + " " + Math.min(seq, lastSeq)));
+            for (ArchiveRecord record : records) {
+                CopyLocation copy = record.store() == store.id()
+                        ? record.location()
+                        : store.table().find(record.object(), site.host.clock());
+                assertThat(copy).as("%s%n%s", record, site.lines).isNotNull();
+                read(store, copy);
             }
         }
         return found;
     }
 
-    private void readStates(ArchiveStore store, @Nullable Inheritance inherited, Set<String> found) throws Exception {
-        long writer = inherited == null ? store.id() : inherited.retired();
-        Catalog catalog = new Catalog(inherited == null ? store.storage() : inherited.storage());
-        Set<ArchiveRecord> records = new HashSet<>();
-        for (CatalogState state : catalog.states()) {
-            catalog.source(state).forEach(item -> {
-                if (item.kind() == CatalogRecord.Kind.INODE) {
-                    found.add(writer + " " + state + " " + item.ino());
-                    records.addAll(ArchiveRecord.all(item.ino(), CatalogInode.decode(item.value()))
-                            .keySet());
-                }
-            });
-        }
-        for (ArchiveRecord record : records) {
-            if (record.store() == writer) {
-                read(store, inherited == null ? record : inherited.find(record));
-            }
-        }
+    /** Returns the record of an inode by which a restore from one store finds its contents. */
+    private List<ArchiveRecord> recordsFor(ArchiveStore store, CatalogRecord item) throws FsException {
+        CatalogInode inode = CatalogInode.decode(item.value());
+        ArchiveRecord own = ArchiveRecord.of(item.ino(), inode, store);
+        return own != null
+                ? List.of(own)
+                : ArchiveRecord.all(item.ino(), inode).keySet().stream()
+                        .filter(record ->
+                                record.store() == retired && !store.layout().needsDrives())
+                        .toList();
     }
 
     /** A copy on tape is looked up in the indexes, which a repack removes when it erases a cartridge. */
-    private void read(ArchiveStore store, ArchiveRecord record) throws IOException {
-        try (StoredObject object = store.open(record.location())) {
+    private void read(ArchiveStore store, CopyLocation copy) throws IOException {
+
+        try (StoredObject object = store.open(copy)) {
             if (!store.layout().needsDrives()) {
                 byte[] bytes = new byte[(int) object.size()];
                 object.readPart(0, MemorySegment.ofArray(bytes));
-                assertThat(Arrays.equals(bytes, site.contents(record.object().ino())))
+                assertThat(Arrays.equals(
+                                bytes, Arrays.copyOf(site.contents(copy.name().ino()), bytes.length)))
                         .isTrue();
             }
         }

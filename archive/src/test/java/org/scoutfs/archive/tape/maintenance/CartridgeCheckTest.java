@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.Releaser;
 import org.scoutfs.archive.report.ArchiveTrouble;
@@ -22,6 +23,8 @@ import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.status.TapeCopy;
+import org.scoutfs.archive.upkeep.Findings;
+import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.tape.sim.SimulatedDrive;
 import org.scoutfs.tape.sim.Timing;
 
@@ -125,13 +128,13 @@ class CartridgeCheckTest {
         });
     }
 
-    private Verifier verify(int store, boolean repair) throws Exception {
+    private Findings verify(int store, boolean repair) throws Exception {
+        return verify(store, new Verification.Options(repair, false, null));
+    }
+
+    private Findings verify(int store, Verification.Options options) throws Exception {
         List<ArchiveStore> stores = site.stores();
-        Verifier verifier =
-                new Verifier(TestContexts.of(site.volume, stores, site.host, site.log), stores.get(store), repair);
-        verifier.verifyAll();
-        verifier.finish();
-        return verifier;
+        return TestUpkeep.verify(TestContexts.of(site.volume, stores, site.host, site.log), stores.get(store), options);
     }
 
     @Test
@@ -143,13 +146,9 @@ class CartridgeCheckTest {
                 Files.setLastModifiedTime(site.places.getFirst().resolve(index), FileTime.fromMillis(0));
             }
             site.pause(200);
-            ScheduledVerification.Options options = new ScheduledVerification.Options(MIB, 0, 100L, true, true);
-            assertThat(new ScheduledVerification(
-                                    TestContexts.of(site.volume, site.stores(), site.host, site.log),
-                                    jobs.store(),
-                                    options)
-                            .run())
-                    .isTrue();
+            Verification.Budget budget = new Verification.Budget(MIB, 0, 100);
+            assertThat(verify(0, new Verification.Options(true, false, budget)).damaged())
+                    .isZero();
             assertThat(site.library.drive(0).count(SimulatedDrive.READ)).isEqualTo(reads);
             assertThat(unverified()).contains("A0 was not verified");
             assertThat(copyOf(large)).isEqualTo(new TapeCopy(List.of("A0"), false, false, 0));
@@ -187,13 +186,15 @@ class CartridgeCheckTest {
             }
 
             assertThat(verify(1, true).damaged()).isEqualTo(2);
-            assertThat(site.lines.toString()).contains("no agent runs");
+            assertThat(site.lines.toString()).contains("no agent of", "start it on host0");
 
             site.start(0);
             site.await("the agent has the store", jobs.store()::isLocked);
             assertThat(verify(1, true).summary()).as("%s", site.lines).contains("missing 0", "made anew 2");
             site.stopAgents();
-            site.release(List.of(small, large));
+            assertThat(site.facts(large).stat().onlineBlocks())
+                    .as("the repair stages nothing")
+                    .isZero();
             site.places.removeFirst();
             jobs.assertStaged(List.of(small, large));
         });

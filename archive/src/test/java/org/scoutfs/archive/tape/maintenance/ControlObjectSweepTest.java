@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.tape.TapeFixture;
+import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.error.FsException;
 
 /**
@@ -44,12 +46,29 @@ class ControlObjectSweepTest {
                 .toList();
     }
 
+    /** Shows that the prunes of the sweep have something to delete. */
+    @Test
+    void withoutAFaultWhatWasCondemnedGoes() throws Exception {
+        AgedSite aged = new AgedSite(emptyRoot());
+        aged.site.run(() -> {
+            build(aged, false);
+
+            Prune.Result ofTape = aged.prune(0, Prune.Options.USUAL, aged.later());
+            Prune.Result ofHeir = aged.prune(1, Prune.Options.USUAL, aged.later());
+
+            assertThat(List.of(ofTape.states(), ofTape.objects(), ofHeir.states(), ofHeir.objects()))
+                    .doesNotContain(0L);
+            assertThat(ofTape.problems() + ofHeir.problems()).isZero();
+            aged.assertNothingIsLost();
+        });
+    }
+
     private List<DynamicTest> cases(boolean encrypted) throws Exception {
         List<DynamicTest> cases = new ArrayList<>();
         Path root = emptyRoot();
         AgedSite model = new AgedSite(root);
         model.site.run(() -> {
-            model.build(encrypted);
+            build(model, encrypted);
             for (Path object : model.controlObjects()) {
                 Path name = root.relativize(object);
                 int position = model.controlObjects().indexOf(object);
@@ -63,8 +82,24 @@ class ControlObjectSweepTest {
             }
         });
         assertThat(cases.stream().map(DynamicTest::getDisplayName).toList().toString())
-                .contains("heir/moved/", "/places/", "A/tape/pieces/", "OLDER heir/history");
+                .contains("heir/table/", "A/tape/pieces/", "OLDER heir/history")
+                .contains(Stream.of("A", "heir")
+                        .flatMap(store -> Stream.of(
+                                "REMOVED " + store + "/catalog/histories/",
+                                "REMOVED " + store + "/catalog/segments/",
+                                "REMOVED " + store + "/upkeep/prune",
+                                "OLDER " + store + "/upkeep/condemned",
+                                "OLDER " + store + "/expected/states",
+                                "OLDER " + store + "/expected/last"))
+                        .toList());
         return cases;
+    }
+
+    private static void build(AgedSite aged, boolean encrypted) throws Exception {
+        aged.build(encrypted);
+
+        aged.thin();
+        aged.condemn();
     }
 
     private Path emptyRoot() throws IOException {
@@ -81,7 +116,7 @@ class ControlObjectSweepTest {
         Path root = emptyRoot();
         AgedSite aged = new AgedSite(root);
         aged.site.run(() -> {
-            aged.build(encrypted);
+            build(aged, encrypted);
             // Segments and states have random ids, so an object is found by its position.
             Path object = aged.controlObjects().get(position);
             assertThat(object).hasParentRaw(root.resolve(name).getParent());
@@ -106,14 +141,9 @@ class ControlObjectSweepTest {
     private static void runUpkeep(AgedSite aged) throws Exception {
         for (boolean repair : List.of(false, true)) {
             for (int number : List.of(0, 1)) {
-                attempt(() -> {
-                    ArchiveContext context = aged.context();
-                    Verifier verifier =
-                            new Verifier(context, context.stores().all().get(number), repair);
-                    verifier.verifyAll();
-                    verifier.finish();
-                });
-                attempt(() -> aged.prune(aged.site.stores().get(number), AgedSite.DAY));
+                attempt(() -> aged.verify(number, repair));
+                attempt(() -> aged.prune(number, Prune.Options.USUAL, aged.later()));
+                attempt(() -> aged.prune(number, TestUpkeep.now(), aged.later()));
             }
             attempt(() -> aged.site.agent(0, true).run());
         }

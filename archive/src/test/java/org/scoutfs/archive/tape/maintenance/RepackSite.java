@@ -9,13 +9,22 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
+import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.stage.Staging;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
@@ -23,7 +32,6 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.tape.agent.JobKinds;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
-import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.jobs.JobClient;
@@ -34,6 +42,8 @@ import org.scoutfs.archive.tape.jobs.JobSite;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.Host;
+import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.library.Library;
 import org.scoutfs.vfs.Vfs;
@@ -160,13 +170,61 @@ final class RepackSite {
         site.vfs.forget(ino, 1);
     }
 
-    /** Two days after all was written; only the latest state is kept. */
+    /** Runs {@code prune --now} with a keep-past of 0, so that only the latest state is kept. */
     Prune.Result prune(boolean dryRun) throws Exception {
-        long then = site.host.clock().wallTime().seconds() - TimeUnit.DAYS.toSeconds(2);
-        for (String index : names(TapeData.INDEX_PREFIX)) {
-            Files.setLastModifiedTime(site.places.getFirst().resolve(index), FileTime.from(then, TimeUnit.SECONDS));
+        return prune(new Prune.Options(0, 0, dryRun, true, false, false), 0);
+    }
+
+    /** @param laterSeconds by how much the clock of the command is ahead of the simulation */
+    Prune.Result prune(Prune.Options options, long laterSeconds) throws Exception {
+        stamp();
+        keepPast(0);
+        ArchiveContext context = context(laterSeconds);
+        return TestUpkeep.prune(context, context.stores().all().getFirst(), options);
+    }
+
+    void keepPast(long seconds) throws Exception {
+        ArchiveSettings.change(
+                site.volume, site.host.clock(), now -> KeepPast.confirm(now.with(Setting.KEEP_PAST, seconds), 0));
+        site.context().stores().writeSettings(site.volume, site.log);
+    }
+
+    /** Gives the objects that were written since the last call the time of the simulation, and lets that pass. */
+    void stamp() throws Exception {
+        long now = site.host.clock().wallTime().seconds();
+        for (Path place : site.places) {
+            try (Stream<Path> all = Files.walk(place)) {
+                for (Path path : all.toList()) {
+                    if (Files.getLastModifiedTime(path).to(TimeUnit.SECONDS) > now) {
+                        Files.setLastModifiedTime(path, FileTime.from(now, TimeUnit.SECONDS));
+                    }
+                }
+            }
         }
         site.pause(5);
-        return new Prune(site.volume, store(), site.host, site.log, new PruneOptions(60, 0, dryRun)).run();
+    }
+
+    /** Returns the context of a command that runs later. Simulating days would take too long. */
+    ArchiveContext context(long laterSeconds) throws Exception {
+        ArchiveContext present = site.context();
+        HostClock clock = replacing(
+                HostClock.class,
+                site.host.clock(),
+                "wallTime",
+                () -> site.host.clock().wallTime().plusNanos(TimeUnit.SECONDS.toNanos(laterSeconds)));
+        StoreSet stores = StoreSet.of(present.stores().all(), replacing(Host.class, site.host, "clock", () -> clock));
+        stores.apply(present.stores().settings());
+        return new ArchiveContext(site.volume, stores, site.log);
+    }
+
+    private static <T> T replacing(Class<T> type, T real, String name, Supplier<Object> answer) {
+        InvocationHandler handler = (_, method, values) -> {
+            try {
+                return method.getName().equals(name) ? answer.get() : method.invoke(real, values);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

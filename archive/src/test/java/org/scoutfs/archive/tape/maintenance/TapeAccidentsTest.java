@@ -209,8 +209,6 @@ class TapeAccidentsTest {
             ArchiveSettings settings = ArchiveSettings.read(jobs.store());
             assertThat(settings.stores()).isNotEmpty();
 
-            System.out.println(
-                    "DBG " + jobs.record("A0") + jobs.record("A1") + site.rebuild(new Scope(List.of("A1"), false)));
             assertThat(site.rebuild(new Scope(List.of("A1"), false)))
                     .contains("read A0", "newer than that state: 4 files");
             assertThat(ArchiveRecord.of(early, inode(catalog().latest(), "a"), jobs.store()))

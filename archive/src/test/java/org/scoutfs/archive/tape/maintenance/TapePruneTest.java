@@ -2,6 +2,7 @@ package org.scoutfs.archive.tape.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.scoutfs.archive.tape.TapeFixture.MIB;
+import static org.scoutfs.archive.tape.maintenance.AgedSite.DAY;
 import static org.scoutfs.archive.tape.maintenance.RepackSite.LIMITS;
 
 import java.io.IOException;
@@ -14,10 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.catalog.Catalog;
-import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -71,7 +73,8 @@ class TapePruneTest {
             assertThat(jobs.prune(true).bytes()).isEqualTo(4 * MIB + 7);
             assertThat(TapeStores.deadCopies(jobs.store()).of(removed.tarFileName()))
                     .isEmpty();
-            assertThat(jobs.prune(false).summary(false)).isEqualTo("removed 1 objects, 4194311 bytes; kept 1");
+            assertThat(jobs.prune(false).summary(false))
+                    .isEqualTo("removed 1 objects, 4194311 bytes, and 1 state; kept 1");
             assertThat(jobs.prune(false).objects()).isZero();
 
             assertThat(site.library.drive(0).count(SimulatedDrive.READ)).isEqualTo(reads);
@@ -85,6 +88,82 @@ class TapePruneTest {
             // the origin is on no cartridge any more
             assertThat(jobs.prune(false).summary(false)).isEqualTo("removed 0 objects, 0 bytes; kept 1");
             jobs.assertStaged(List.of(kept));
+        });
+    }
+
+    private Set<Long> noted() throws IOException {
+        return TapeStores.deadCopies(jobs.store()).of(removed.tarFileName());
+    }
+
+    @Test
+    void aCopyIsNotedOnlyByARunThreeDaysAfterItWasCondemned() throws Exception {
+        run(() -> {
+            site.archive();
+
+            assertThat(jobs.prune(Prune.Options.USUAL, 2 * DAY).condemned().copies())
+                    .isOne();
+            assertThat(jobs.prune(Prune.Options.USUAL, 4 * DAY).objects()).isZero();
+            assertThat(noted()).isEmpty();
+            assertThat(TapeStores.deadCopies(jobs.store()).neededBytes(jobs.record("A0")))
+                    .isGreaterThan(4 * MIB);
+
+            assertThat(jobs.prune(Prune.Options.USUAL, 6 * DAY).objects()).isOne();
+            assertThat(noted()).contains(removed.offset());
+            assertThat(jobs.prune(Prune.Options.USUAL, 7 * DAY).condemned().copies())
+                    .isZero();
+            assertThat(noted()).contains(removed.offset());
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void aRepackTakesACondemnedCopyAlong() throws Exception {
+        run(() -> {
+            site.archive();
+            jobs.prune(Prune.Options.USUAL, 2 * DAY);
+
+            assertThat(jobs.job("repack", "A0")).endsWith("ok");
+
+            assertThat(has(removed)).isTrue();
+            assertThat(jobs.prune(Prune.Options.USUAL, 6 * DAY).objects()).isOne();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"was needed", "list is lost", "volume went back"})
+    @Tag("slow")
+    void theWaitOfACopyBeginsAgain(String why) throws Exception {
+        run(() -> {
+            site.archive();
+            jobs.prune(Prune.Options.USUAL, 2 * DAY);
+            switch (why) {
+                case "was needed" -> jobs.prune(new Prune.Options(0, 90 * DAY, false, false, false, false), 3 * DAY);
+                case "list is lost" -> jobs.store().storage().delete(List.of("upkeep/condemned"));
+                default -> {
+                    site.volume.setRootMark(CatalogKeeper.ROOT_MARKS + "catalog", null);
+                    beginHistory();
+                }
+            }
+
+            assertThat(jobs.prune(Prune.Options.USUAL, 6 * DAY).objects()).isZero();
+            assertThat(jobs.prune(Prune.Options.USUAL, 8 * DAY).objects()).isZero();
+
+            assertThat(jobs.prune(Prune.Options.USUAL, 10 * DAY).objects()).isOne();
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void aLongerKeepPastSavesANotedCopyFromRepack() throws Exception {
+        run(() -> {
+            site.archive();
+            assertThat(jobs.prune(false).objects()).isOne();
+            jobs.keepPast(90 * DAY);
+
+            assertThat(jobs.job("repack", "A0")).endsWith("failed");
+            assertThat(jobs.job("repack", "A0")).endsWith("ok");
+
+            assertThat(has(removed)).isTrue();
         });
     }
 
@@ -138,10 +217,10 @@ class TapePruneTest {
                             List.of(AttributeChange.remove(kept, jobs.store().recordName())),
                             VolumeIndexes.Failed.THROW);
             jobs.store().storage().delete(jobs.names("catalog/"));
-            jobs.store().storage().delete(jobs.names("expected/"));
-            new ExpectedStates(jobs.store().storage()).begin();
-
-            jobs.prune(false);
+            assertThat(jobs.prune(new Prune.Options(0, 0, false, true, true, true), 0)
+                            .problems())
+                    .as("%s", site.lines)
+                    .isZero();
             assertThat(TapeStores.deadCopies(jobs.store()).of(first.tarFileName()))
                     .doesNotContain(first.offset());
 

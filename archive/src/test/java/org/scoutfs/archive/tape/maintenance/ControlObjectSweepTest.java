@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.TapeFixture;
 import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.error.FsException;
@@ -129,12 +132,21 @@ class ControlObjectSweepTest {
             }
             runUpkeep(aged);
             // An object that was written again meanwhile is newer than the one that returns.
-            if (!Files.exists(object) || Arrays.equals(Files.readAllBytes(object), wrong)) {
+            if (!isPruned(root, object)
+                    && (!Files.exists(object) || Arrays.equals(Files.readAllBytes(object), wrong))) {
                 Files.createDirectories(object.getParent());
                 Files.write(object, sound);
             }
             aged.assertNothingIsLost();
         });
+    }
+
+    /** Prune may thin out a lost state by the other store's copy. It must not return then, since its segments are gone. */
+    private static boolean isPruned(Path root, Path object) throws IOException {
+        Path place = root.resolve(root.relativize(object).getName(0));
+        CatalogState state = CatalogState.parse(place.relativize(object).toString());
+        return state != null
+                && new ExpectedStates().add(ArchiveStore.open(place, 1).storage()).isDropped(state);
     }
 
     /** Prune also runs before the repair, which would hide most faults from it. */

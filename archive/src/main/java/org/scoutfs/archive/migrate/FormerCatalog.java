@@ -90,19 +90,30 @@ record FormerCatalog(ObjectStorage storage, long writer, String folder) {
         Map<CatalogState, String> states = new HashMap<>();
         listed.forEach((state, name) -> states.put(
                 parse(name, new HistoryId(begins.floor(state.number()), writer), state.storedSeconds()), name));
-        BitSet numbers = expectedNumbers(listed.keySet());
+        expect(listed.keySet(), begins, expected);
+        return states;
+    }
+
+    private void expect(Set<CatalogState> listed, NavigableSet<Integer> begins, ExpectedStates expected)
+            throws IOException {
+        Fields kept = Fields.read(storage, "expected/" + folder + "kept");
+        BitSet numbers = expectedNumbers(listed, kept);
+        int pruned = kept == null ? 0 : (int) kept.number("through") + 1;
         for (int begin : begins) {
             HistoryId history = new HistoryId(begin, writer);
             int end = Math.min(numbers.length(), Objects.requireNonNullElse(begins.higher(begin), Integer.MAX_VALUE));
-            if (begin < end && !expected.reached().containsKey(history)) {
-                BitSet dropped = numbers.get(0, end);
-                dropped.flip(begin, end);
+            if (begin < end) {
+                // After an earlier run, a gap may be a former object that is no longer needed. Only the note then shows
+                // that the earlier release has pruned a state.
+                int through = expected.reached().containsKey(history) ? Math.clamp(pruned, begin, end) : end;
+                BitSet dropped = new BitSet();
+                dropped.set(begin, through);
+                dropped.andNot(numbers);
                 dropped.set(0, begin);
                 expected.drop(history, dropped);
                 expected.expect(history, end - 1);
             }
         }
-        return states;
     }
 
     /** A store may have no record of its histories, so a falling seq also begins one. */
@@ -128,14 +139,15 @@ record FormerCatalog(ObjectStorage storage, long writer, String folder) {
     }
 
     /** Returns the numbers of the states that are there, or should be. */
-    private BitSet expectedNumbers(Set<CatalogState> listed) throws IOException {
+    private BitSet expectedNumbers(Set<CatalogState> listed, @Nullable Fields kept) throws IOException {
         BitSet numbers = new BitSet();
         listed.forEach(state -> numbers.set(state.number()));
         Fields latest = Fields.read(storage, "expected/" + folder + "latest");
-        Fields kept = Fields.read(storage, "expected/" + folder + "kept");
         int last = latest == null ? -1 : (int) latest.number("number");
         if (kept == null) {
-            numbers.set(Math.max(0, last), last >= numbers.length() ? last + 1 : Math.max(0, last));
+            if (last >= numbers.length()) {
+                numbers.set(last);
+            }
             return numbers;
         }
         for (String run : kept.list("run")) {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.StateText;
@@ -37,10 +39,15 @@ final class FormerStore implements ObjectStorage {
     /** What the last listing has found. The following fields are changed under the lock. */
     private volatile @Nullable Listing listing;
 
-    private volatile @Nullable TemporaryFile table;
-    private volatile long tableBytes = -1;
+    private @Nullable FormerLists lists;
 
-    /** @param states the former states by their present names */
+    /** The segment with the rows of the lists, while it stands in for the store's own of that name. */
+    private volatile @Nullable Built table;
+
+    /** @param bytes 0 if the lists give no rows */
+    private record Built(TemporaryFile file, long bytes) {}
+
+    /** @param states the former states that are not migrated yet, by their present names */
     private record Listing(List<FormerCatalog> catalogs, SortedMap<String, Former> states, ExpectedStates expected) {}
 
     /** @param name the name that the text of the state has */
@@ -53,15 +60,22 @@ final class FormerStore implements ObjectStorage {
 
     private Listing list() throws IOException {
         Listing found = new Listing(FormerCatalog.in(storage, id), new TreeMap<>(), new ExpectedStates().add(storage));
+        Set<CatalogState> migrated = new HashSet<>();
+        new Catalog(storage).allStates().forEach(state -> migrated.add(undated(state)));
         for (FormerCatalog catalog : found.catalogs) {
             catalog.states(found.expected).forEach((state, name) -> {
-                if (!found.expected.isDropped(state)) {
+                if (!found.expected.isDropped(state) && !migrated.contains(undated(state))) {
                     found.states.put(state.name(), new Former(state, catalog.folder(), name));
                 }
             });
         }
         listing = found;
         return found;
+    }
+
+    /** The former object of a state gets another time when the store is copied. */
+    private static CatalogState undated(CatalogState state) {
+        return new CatalogState(state.history(), state.unixSeconds(), state.number(), state.seq(), state.id());
     }
 
     private Listing listed() throws IOException {
@@ -77,26 +91,38 @@ final class FormerStore implements ObjectStorage {
         return listed().expected;
     }
 
-    /** Returns the present names of the former states. */
-    Set<String> formerStates() throws IOException {
-        return listed().states.keySet();
+    /** Returns the present names of the former states that are not migrated yet. */
+    List<String> lackingStates() throws IOException {
+        return List.copyOf(listed().states.keySet());
     }
 
-    /** Returns the segment with the rows of the former lists; null if there are none, or the store has a table. */
+    /**
+     * Returns the segment with the rows of the former lists; null if there are none, or the store's table is newer. An
+     * earlier release may have moved more copies since a migration was killed.
+     */
     @Nullable
-    Info formerTable() throws IOException {
+    Info lackingTable() throws IOException {
         List<Info> own = new ArrayList<>();
         storage.forEach(Table.FOLDER, own::add);
         lock.lock();
         try (Table.Rows rows = new Table.Rows()) {
-            if (own.isEmpty() && tableBytes < 0) {
-                new FormerLists(this, storage, rows).read();
-                TemporaryFile file = new TemporaryFile();
-                table = file;
-                tableBytes =
-                        rows.isEmpty() ? 0 : rows.write(file::write, TABLE_ID).bytes();
+            FormerLists found = lists == null ? new FormerLists(this, storage) : lists;
+            lists = found;
+            if (found.changedSeconds() < 0
+                    || own.stream().anyMatch(one -> one.modifiedSeconds() > found.changedSeconds())) {
+                close();
+                return null;
             }
-            return own.isEmpty() && tableBytes > 0 ? new Info(TABLE, tableBytes, 0) : null;
+            Built built = table;
+            if (built == null) {
+                found.addTo(rows);
+                TemporaryFile file = new TemporaryFile();
+                built = new Built(
+                        file,
+                        rows.isEmpty() ? 0 : rows.write(file::write, TABLE_ID).bytes());
+                table = built;
+            }
+            return built.bytes == 0 ? null : new Info(TABLE, built.bytes, 0);
         } finally {
             lock.unlock();
         }
@@ -108,10 +134,10 @@ final class FormerStore implements ObjectStorage {
         if (prefix.equals(CatalogState.FOLDER)) {
             list().states.forEach((name, former) -> all.put(name, new Info(name, 0, former.state.storedSeconds())));
         } else if (prefix.equals(Table.FOLDER)) {
-            Optional.ofNullable(formerTable()).ifPresent(segment -> all.put(TABLE, segment));
+            Optional.ofNullable(lackingTable()).ifPresent(segment -> all.put(TABLE, segment));
         }
         storage.forEach(prefix, object -> {
-            all.put(object.name(), object);
+            all.putIfAbsent(object.name(), object);
             return true;
         });
         for (Info object : all.values()) {
@@ -138,9 +164,9 @@ final class FormerStore implements ObjectStorage {
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
-        TemporaryFile file = table;
-        if (file != null && tableBytes > 0 && name.equals(TABLE)) {
-            file.read(position, to);
+        Built built = table;
+        if (built != null && built.bytes > 0 && name.equals(TABLE)) {
+            built.file.read(position, to);
             return;
         }
         try {
@@ -217,7 +243,8 @@ final class FormerStore implements ObjectStorage {
     /** Frees the temporary file. The store closes its own storage. */
     @Override
     public void close() {
-        try (TemporaryFile _ = table) {
+        Built built = table;
+        try (TemporaryFile _ = built == null ? null : built.file) {
             table = null;
         } catch (IOException e) {
             // The file has no name, so nothing is left behind.

@@ -2,6 +2,7 @@ package org.scoutfs.archive.record;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -174,36 +175,54 @@ public final class History {
         }
         Map<Long, List<CatalogState>> former = new TreeMap<>();
         List<CatalogState> row = new ArrayList<>();
+        boolean wentBack = false;
         for (List<CatalogState> states : catalog.histories()) {
             HistoryId history = states.getFirst().history();
             if (history.store() != 0) {
                 former.put(history.store(), states);
             } else if (mark != null && history.equals(mark.history())) {
                 row.addAll(states);
+            } else {
+                wentBack = true;
             }
         }
-        List<CatalogState> own = former.get(store.id());
-        if (own == null || stored != null && own.getLast().number() < stored.firstState()) {
+        List<CatalogState> own = former.remove(store.id());
+        if (own == null
+                ? wentBack || row.isEmpty()
+                : stored != null && own.getLast().number() < stored.firstState()) {
             return row;
         }
-        row.addAll(0, own);
-        boolean isFirst = own.getFirst().history().number() == 0;
-        for (List<CatalogState> other : former.values()) {
-            CatalogState last = other.getLast();
+        row.addAll(0, own == null ? List.of() : own);
+        long sinceSeconds = own == null || own.getFirst().history().number() == 0
+                ? 0
+                : own.getFirst().unixSeconds();
+        List<List<CatalogState>> others = new ArrayList<>(former.values());
+        others.sort(Comparator.comparingLong(states -> -states.getLast().seq()));
+        for (List<CatalogState> other : others) {
             long firstSeq = row.getFirst().seq();
-            if ((isFirst || last.unixSeconds() >= own.getFirst().unixSeconds())
-                    && rootAttribute(
-                                    volume,
-                                    TOKENS
-                                            + HexFormat.of()
-                                                    .toHexDigits(last.history().store()))
-                            != null) {
+            if (hasLived(volume, other.getLast(), sinceSeconds)) {
                 row.addAll(
                         0,
                         other.stream().filter(state -> state.seq() < firstSeq).toList());
             }
         }
         return row;
+    }
+
+    /**
+     * Returns whether the last state that a store has written for itself is in the past of the volume.
+     *
+     * @param sinceSeconds when the volume last went back. For an earlier state, it must have a token of that time
+     */
+    private static boolean hasLived(Volume volume, CatalogState last, long sinceSeconds) throws FsException {
+        List<String> tokens = tokens(rootAttribute(
+                volume, TOKENS + HexFormat.of().toHexDigits(last.history().store())));
+        if (tokens.isEmpty() || last.unixSeconds() >= sinceSeconds) {
+            return !tokens.isEmpty();
+        }
+        Matcher token = TOKEN.matcher(tokens.getFirst());
+        long seconds = token.matches() ? Long.parseLong(token.group(2)) : -1;
+        return seconds >= last.unixSeconds() && seconds < sinceSeconds;
     }
 
     /**

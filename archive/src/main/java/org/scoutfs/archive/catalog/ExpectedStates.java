@@ -23,7 +23,10 @@ import org.scoutfs.error.Counted;
  */
 public final class ExpectedStates {
     public static final String STATES = "expected/states";
-    private static final String LAST = "expected/last";
+
+    /** The lifecycle rules of buckets let the many versions of this note expire by the prefix {@code expected/latest}. */
+    private static final String LAST = "expected/latest-state";
+
     public static final List<String> NOTES = List.of(STATES, LAST);
 
     /** The highest number that is known of each history. */

@@ -30,7 +30,7 @@ import tempfile
 import time
 import urllib.parse
 import zlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import IO, NamedTuple, Optional, Union
 
@@ -127,9 +127,9 @@ class Store:
             raise Fatal(f"{top} has no file 'store' with a header: name the directory of a store, or of a copy of its bucket")
         if header[1] == "5" or words(line).get("layout") == "tape":
             raise Fatal("read the cartridges of this store with tar")
-        if int(header[1]) > 8:
-            raise Fatal(f"store version {header[1]} needs a later recover.py")
-        self.id = header[2]
+        self.version, self.id = int(header[1]), header[2]
+        if self.version > 9:
+            raise Fatal(f"store version {self.version} needs a later recover.py")
         elsewhere = urllib.parse.unquote_plus(words(line).get("contents", ""))
         self.contents = (contents or (Path(elsewhere) if elsewhere and not self.has_contents(top) else top)).resolve()
         if elsewhere and not self.has_contents(self.contents):
@@ -189,13 +189,20 @@ class Store:
         require(data[-16:] == b"crc32c %08x\n" % crc32c(data[:-16]), f"{name} is damaged")
         return data[:-16].decode().splitlines()
 
+    def names(self, pattern: str) -> list[str]:
+        top = self.contents if pattern.startswith(("objects/", "packs/")) else self.top
+        return sorted(str(path.relative_to(top)) for path in top.glob(pattern))
+
     def states(self) -> list[tuple[int, str]]:
-        """Returns the time and name of each state. The store's own come last, the latest at the end."""
+        """Returns the time and name of each whole state, the latest at the end. Until a migration has ended, only the former ones are complete."""
         found = []
-        for folder in [*sorted(self.top.glob("retired/*/catalog/states")), self.top / "catalog/states"]:
-            names = [path.name for path in folder.glob("*") if re.fullmatch(r"0\d{11}(-[0-9a-f]+){3}", path.name)]
-            found += [(int(name[:12]), f"{folder.relative_to(self.top)}/{name}") for name in sorted(names, key=lambda name: (name[13:21], name))]
-        return found
+        for name in self.names("catalog/histories/*/*") if self.version >= 9 else self.names("retired/*/catalog/states/*") + self.names("catalog/states/*"):
+            state = re.fullmatch(r"(.*)/(0\d{11})-([0-9a-f]{8})(-[0-9a-f]+){2,3}", name)
+            if state:
+                # The volume's histories come last, and before them those that this store has written for itself.
+                rank = state[1].endswith("-" + "0" * 16), state[1].endswith(self.id) or state[1] == "catalog/states"
+                found.append((rank, state[1], state[3], int(state[2]), name))
+        return [(seconds, name) for *_, seconds, name in sorted(found)]
 
 
 class Record(NamedTuple):
@@ -357,69 +364,110 @@ def going_on(report: Report, path: bytes) -> Iterator[None]:
 
 
 class Copy(NamedTuple):
-    """Copies sort by how near they are to the file, the nearest first."""
+    """A record. Copies sort by how near they are to the file, the nearest first."""
 
     versions_behind: int
     inexact: bool
-    place: str
+    of_other_store: bool
     text: str
 
 
-@functools.lru_cache(maxsize=8)
-def moves(store: Store, pack: str) -> dict[str, str]:
-    name = f"moved/{pack}"
-    return dict(re.findall(r"(?m)^(\d+) (\S+)", store.read(name, 0, store.size(name)).decode("latin-1"))) if store.path(name).exists() else {}
-
-
-@functools.lru_cache(maxsize=8)
-def inherited(store: Store, retired: str, group: int) -> tuple[dict[str, str], str]:
-    """Returns the copies that a retired store has left to this one, and why a file is not among them."""
-    name, elsewhere = f"retired/{retired}/places/{group:016x}", f"its contents are only in the store {retired}"
-    try:
-        return {line.split()[1]: line for line in store.checked_lines(name)}, elsewhere
-    except Damage as error:
-        return {}, f"the list of the copies from the store {retired} cannot be used: {error}" if store.path(name).exists() else elsewhere
-
-
-def copies(store: Store, inode: Inode) -> tuple[list[Copy], str]:
-    """Returns the copies of a file in this store, and why none of them may be exact: section 5 of README."""
-    found, why = [], "it was not archived yet in this state"
+def copies(store: Store, inode: Inode) -> list[Copy]:
+    found = []
     for name, value in inode.xattrs.items() if stat.S_ISREG(inode.mode) and inode.size else []:
-        text = value.decode("latin-1")
-        record = re.match(r"v=1 store=(\w+) object=((\d+)\.(\d+)\.\w+) size=(\d+)", text)
-        if not re.fullmatch(rb"scoutfs\.hide\.archive(\..*)?", name) or not record or int(record[3]) != inode.ino or int(record[4]) > inode.version:
-            continue
-        exact = (int(record[4]), int(record[5])) == (inode.version, inode.size) and not name.endswith(b".interim")
-        if record[1] != store.id:
-            listed, unlisted = inherited(store, record[1], inode.ino >> 10)
-            text, why = listed.get(record[2], ""), unlisted if exact else why
-        if text:
-            own = words(text)
-            place = own.get("in", f"objects/{inode.ino >> 22 & 0xFFF:03x}/{inode.ino >> 10 & 0xFFF:03x}/{own['object']}")
-            found.append(Copy(inode.version - int(record[4]), not exact, place, text))
-    return sorted(found), why
+        record = re.match(r"v=1 store=(\w+) object=(\d+)\.(\d+)\.\w+ size=(\d+).*", value.decode("latin-1"))
+        if re.fullmatch(rb"scoutfs\.hide\.archive(\..*)?", name) and record and int(record[2]) == inode.ino and int(record[3]) <= inode.version:
+            exact = (int(record[3]), int(record[4])) == (inode.version, inode.size) and not name.endswith(b".interim")
+            found.append(Copy(inode.version - int(record[3]), not exact, record[1] != store.id, record[0]))
+    return sorted(found)
 
 
-def places(store: Store, place: str) -> Iterator[tuple[str, int, int]]:
-    """Yields the name, offset and length of a copy, and then each place to which it has moved."""
-    for _ in range(MAX_MOVES):
-        name, _at, where = place.partition("@")
-        offset, length = map(int, where.split("+")) if where else (0, store.size(name))
-        yield name, offset, length
-        place = moves(store, name).get(str(offset), "")
-        if not place:
-            return
+def folder_of(name: str) -> str:
+    ino = int(name.partition(".")[0])
+    return f"objects/{ino >> 22 & 0xFFF:03x}/{ino >> 10 & 0xFFF:03x}/"
 
 
-def parts(store: Store, name: str, start: int, length: int, record: dict[str, str]) -> Iterator[tuple[int, Optional[bytes]]]:
+class Finder:
+    """Finds the places of copies: sections 5 and 8 of README. The table and the indexes of the packs are read when they are first needed."""
+
+    def __init__(self, catalog: Catalog) -> None:
+        self.catalog, self.store, self.report = catalog, catalog.store, catalog.report
+        self.loaded: set[str] = set()
+        self.former_list = functools.lru_cache(maxsize=8)(self.read_former_list)
+        self.objects = functools.lru_cache(maxsize=8)(self.store.names)
+
+    def places(self, record: dict[str, str]) -> Iterator[tuple[str, str]]:
+        """Yields the name that a copy has in this store, and its place. Only the first place may be in an object that is gone."""
+        seen: set[tuple[str, str]] = set()
+        for name, given in self.candidates(record):
+            place = given or folder_of(name) + name
+            if (name, place) not in seen and (self.store.path(place.partition("@")[0]).exists() or not seen and record["store"] == self.store.id):
+                seen.add((name, place))
+                yield name, place
+
+    def candidates(self, record: dict[str, str]) -> Iterator[tuple[str, str]]:
+        name, own = record["object"], record
+        if record["store"] != self.store.id:
+            own = words(self.former_list(f"retired/{record['store']}/places/{int(name.partition('.')[0]) >> 10:016x}").get(name, ""))
+        place = own.get("in", "")
+        for _ in range(MAX_MOVES if own else 0):
+            yield own["object"], place
+            pack, _at, where = place.partition("@")
+            place = self.former_list(f"moved/{pack}").get(where.partition("+")[0], "") if where else ""
+            if not place:
+                break
+        yield from self.look_up("listed", self.table_rows, name)
+        yield from ((name, other) for other in self.objects(folder_of(name) + "*") if other.startswith(folder_of(name) + name[:-64]))
+        yield from self.look_up("packed", self.index_rows, name)
+
+    def look_up(self, kind: str, rows: Callable[[], Iterator[list[str]]], name: str) -> list[tuple[str, str]]:
+        db = self.catalog.db
+        if kind not in self.loaded:
+            self.loaded.add(kind)
+            db.execute(f"CREATE TABLE {kind} (name, own_name, place)")
+            db.executemany(f"INSERT INTO {kind} VALUES (?, ?, ?)", rows())
+            db.execute(f"CREATE INDEX {kind}_names ON {kind} (name)")
+        return db.execute(f"SELECT own_name, place FROM {kind} WHERE name = ? ORDER BY rowid DESC", (name,)).fetchall()
+
+    def table_rows(self) -> Iterator[list[str]]:
+        for name in self.store.names("table/*-*"):
+            with going_on(self.report, os.fsencode(name)):
+                for record in self.catalog.segment(name, self.store.size(name)):
+                    yield (record.value.decode().split() + ["", ""])[:3]
+
+    def index_rows(self) -> Iterator[list[str]]:
+        for pack in self.store.names("packs/*/*"):
+            self.report.progress(f"read the indexes up to {pack}")
+            for name in f"tables/{pack}", pack:
+                with contextlib.suppress(*UNREADABLE):
+                    end = self.store.size(name) - 48
+                    count, digest = struct.unpack("<8xQ32s", self.store.read(name, end, 48))
+                    index = self.store.read(name, end - 64 * count, 64 * count)
+                    require(hashlib.sha256(index).digest() == digest, "its index is damaged")
+                    for ino, version, offset, length, own in struct.iter_unpack("<4Q32s", index):
+                        yield [f"{ino}.{version}.{own.hex()}"] * 2 + [f"{pack}@{offset}+{length}"]
+                    break
+
+    def read_former_list(self, name: str) -> dict[str, str]:
+        with going_on(self.report, os.fsencode(name)):
+            if self.store.path(name).exists() and name.startswith("moved/"):
+                return dict(re.findall(r"(?m)^(\d+) (\w[\w./-]*@\d+\+\d+)$", self.store.read(name, 0, self.store.size(name)).decode("latin-1")))
+            if self.store.path(name).exists():
+                return {line.split()[1]: line for line in self.store.checked_lines(name)}
+        return {}
+
+
+def parts(store: Store, own_name: str, place: str, size: int) -> Iterator[tuple[int, Optional[bytes]]]:
     """Yields the offset in the file and the bytes of each stored part, or None if it is damaged: section 6 of README."""
-    size, end = int(record["size"]), start + length
+    name, _, where = place.partition("@")
+    start, length = map(int, where.split("+")) if where else (0, store.size(name))
+    end = start + length
     stored, magic = struct.unpack("<Q8s", store.read(name, end - 48, 16))
     entry = {b"SCOUTAR2": 40, b"SCOUTAR3": 48}.get(magic, 32)
     count = -(-size // PART) if entry == 32 else min(stored, size // PART + 1)
     table_bytes = count * entry + (40 if entry == 32 else 48)
     table = store.read(name, end - table_bytes, table_bytes)
-    require(hashlib.sha256(table).hexdigest() == record["object"][-64:], f"its table in {name} is damaged")
+    require(hashlib.sha256(table).hexdigest() == own_name[-64:], f"its table in {name} is damaged")
     at = start
     for index in range(count):
         row = table[index * entry:(index + 1) * entry]
@@ -436,7 +484,9 @@ def parts(store: Store, name: str, start: int, length: int, record: dict[str, st
 def read_copy(stored: Iterator[tuple[int, Optional[bytes]]], record: dict[str, str], out: Optional[IO[bytes]]) -> None:
     """Checks a copy, and writes its sound parts. Blocks of zeros become holes."""
     size, total, hashed, damaged = int(record["size"]), hashlib.sha256(), 0, 0
-    for offset, data in itertools.chain(stored, [(size, b"")]):
+    for index, (offset, data) in enumerate(itertools.chain(stored, [(size, b"")])):
+        if out and not index:
+            out.truncate(0)
         if data is None:
             damaged += 1
             continue
@@ -456,27 +506,23 @@ def read_copy(stored: Iterator[tuple[int, Optional[bytes]]], record: dict[str, s
     require(record.get("sha256", total.hexdigest()) == total.hexdigest(), "its copy does not have the SHA-256 of the file")
 
 
-def read_file(store: Store, inode: Inode, out: Optional[IO[bytes]]) -> str:
+def read_file(finder: Finder, inode: Inode, out: Optional[IO[bytes]]) -> str:
     """Reads the best sound copy. Returns what is wrong with it, if it is not exact."""
-    found, why = copies(store, inode)
+    found = copies(finder.store, inode)
+    why = f"its contents are only in the store {words(found[0].text)['store']}" if found and not found[0].inexact else "it was not archived yet in this state"
     for copy in found:
         record = words(copy.text)
-        try:
-            for place in places(store, copy.place):
-                try:
-                    if out:
-                        out.truncate(0)
-                    read_copy(parts(store, *place, record), record, out)
-                except UNREADABLE as error:
-                    why = str(error)
-                    continue
-                if not copy.inexact:
-                    return ""
-                seconds, nanos = record["mtime"].split(".")
-                inode.mtime = int(seconds) * 10**9 + int(nanos)
-                return f"has earlier or interim contents: {why}"
-        except UNREADABLE as error:
-            why = str(error)
+        for own_name, place in finder.places(record):
+            try:
+                read_copy(parts(finder.store, own_name, place, int(record["size"])), record, out)
+            except UNREADABLE as error:
+                why = str(error)
+                continue
+            if not copy.inexact:
+                return ""
+            seconds, nanos = record["mtime"].split(".")
+            inode.mtime = int(seconds) * 10**9 + int(nanos)
+            return f"has earlier or interim contents: {why}"
     raise Damage(why)
 
 
@@ -498,7 +544,7 @@ class Target:
             os.chdir(directory)
         return name
 
-    def make(self, store: Store, path: bytes, inode: Inode) -> str:
+    def make(self, finder: Finder, path: bytes, inode: Inode) -> str:
         """Makes anything but a directory. A regular file gets its name only when it is complete."""
         name, remark = self.enter(path), ""
         require(not os.path.lexists(name), "this name is taken; the file system may ignore letter case")
@@ -510,7 +556,7 @@ class Target:
             partial = name[:200] + b".incomplete-%d" % inode.ino
             try:
                 with open(partial, "xb") as out:
-                    remark = read_file(store, inode, out) if inode.size else ""
+                    remark = read_file(finder, inode, out) if inode.size else ""
             except Damage as error:
                 if os.stat(partial).st_blocks:
                     raise Damage(f"{error}; the rest is in {os.fsdecode(partial)}") from error
@@ -560,13 +606,13 @@ class Target:
 
 def recover(catalog: Catalog, wanted: bytes, target: Optional[Target]) -> None:
     """Reads the files in the order of the store, so that each pack is opened once."""
-    store, report, db = catalog.store, catalog.report, catalog.db
+    finder, report, db = Finder(catalog), catalog.report, catalog.db
     db.execute("CREATE TABLE files (place, ino, path)")
     for path, inode in catalog.walk(wanted, target):
         if not stat.S_ISDIR(inode.mode):
             with going_on(report, path):
-                found, _ = copies(store, inode)
-                db.execute("INSERT INTO files VALUES (?, ?, ?)", (found[0].place.partition("@")[0] if found else "", f"{inode.ino:020}", path))
+                place = next((place for copy in copies(catalog.store, inode) for _, place in finder.places(words(copy.text))), "")
+                db.execute("INSERT INTO files VALUES (?, ?, ?)", (place.partition("@")[0], f"{inode.ino:020}", path))
     made, first, remark = "", b"", ""
     for ino, path in db.execute("SELECT ino, path FROM files ORDER BY place, ino"):
         report.progress(f"read {report.files:,} files")
@@ -574,7 +620,7 @@ def recover(catalog: Catalog, wanted: bytes, target: Optional[Target]) -> None:
             inode = catalog.inode(int(ino))
             if ino != made:
                 has_contents = stat.S_ISREG(inode.mode) and inode.size
-                remark = target.make(store, path, inode) if target else read_file(store, inode, None) if has_contents else ""
+                remark = target.make(finder, path, inode) if target else read_file(finder, inode, None) if has_contents else ""
                 made, first = ino, path
             elif target:
                 target.link(first, path)

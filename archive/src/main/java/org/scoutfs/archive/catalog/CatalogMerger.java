@@ -53,9 +53,11 @@ final class CatalogMerger {
         List<Segment> some = all.subList(0, due);
         // Records may be dropped only if the oldest segment is included. Otherwise an older record could reappear.
         CatalogSource records = due == all.size() ? segments.existing(some) : segments.all(some);
+        // Users also search the closed histories that the first state of a migrated volume has built on.
         long oldestSeq = due == all.size()
                 ? states.listAll().stream()
-                        .filter(other -> other.history().equals(state.history()))
+                        .filter(other -> other.history().equals(state.history())
+                                || other.history().store() != 0)
                         .mapToLong(CatalogState::seq)
                         .filter(seq -> seq != 0)
                         .min()

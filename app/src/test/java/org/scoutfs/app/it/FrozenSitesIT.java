@@ -10,8 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.mount.GoldenVolume.Row;
 import org.scoutfs.mount.ReleaseVolume;
 import org.scoutfs.mount.StoredVolumes;
@@ -26,10 +32,12 @@ import org.scoutfs.mount.StoredVolumes;
 /**
  * Each frozen site gives back all its files and all its kept states, and an agent goes on with it. A site is named
  * after the commit that wrote it. The script {@code write-sites} beside the data shows how, and describes the lists.
+ * {@code MigrationTest} kills the migration of each store.
  */
 @Tag("slow")
 class FrozenSitesIT {
     private static final int PORT = 23984;
+    private static final int SUM_CHARS = 64;
     private static final int TAPE_BLOCK_BYTES = 256 << 10;
 
     /** The lists leave out larger files, which are nearly all holes. */
@@ -45,6 +53,9 @@ class FrozenSitesIT {
     private String present = "";
 
     private String states = "";
+
+    /** The removed files that their owner can get back without the administrator. */
+    private List<String> deleted = List.of();
 
     @BeforeEach
     void requirePrograms() {
@@ -62,6 +73,7 @@ class FrozenSitesIT {
     void formatOneWithACatalog() throws Exception {
         unpack("format1-7ff9044d");
         store("store", 6);
+        deleted = List.of("removed");
         upgradeAndReadWhole();
     }
 
@@ -112,7 +124,7 @@ class FrozenSitesIT {
         scoutfs("tape", "attach", "--store", at("one"));
         readWhole("tape-only/1");
         assertThat(scoutfs("tape", "verify", "--store", at("one"), "T1")).contains("all is sound");
-        restoreFromCartridges("--last", "T1");
+        restoreFromCartridges("second", "--last", "T1");
     }
 
     @Test
@@ -122,7 +134,7 @@ class FrozenSitesIT {
         store("site/tape", 5);
         attach("site/tape", "site/library");
         readWhole("1");
-        restoreFromCartridges();
+        restoreFromCartridges("second");
     }
 
     @Test
@@ -130,15 +142,40 @@ class FrozenSitesIT {
         unpack("tape-7ff9044d");
         store("tape", 5);
         attach("tape", "library");
-        restoreFromCartridges();
+        restoreFromCartridges("second");
+        deleted = List.of("removed");
         readWhole("dir/1");
+
+        // The cartridge now has copies of the catalog in both forms.
+        restoreFromCartridges("third");
+        assertThat(scoutfs("archive", "ls", "--store", at("third/store"), "--at=@1799166928", "/"))
+                .contains("removed");
     }
 
     @Test
     void storeSixAfterTwoRetirements() throws Exception {
         unpack("retired-7ff9044d");
         store("third", 6);
+        deleted = List.of("removed", "dir/3", "new");
         readWhole("dir/1");
+    }
+
+    @Test
+    void theHeirOfAMigratedStoreHasItsPast() throws Exception {
+        unpack("retired-7ff9044d");
+        store("third", 6);
+        deleted = List.of("removed", "dir/3", "new");
+        try (TestVolume volume = mount()) {
+            addStores();
+            archive("store", "add", "fourth", at("fourth"));
+            archive("run", "--once");
+            archive("store", "retire", "third", "--to", "fourth");
+            Files.move(dir.resolve("third"), dir.resolve("gone"));
+            states = states.replace(" third\n", " fourth\n");
+            readStates();
+            readThroughAnAgent(top(), deleted);
+            volume.unmount();
+        }
     }
 
     @Test
@@ -147,15 +184,68 @@ class FrozenSitesIT {
         store("open", 6);
         store("sealed", 7);
         environment.put("SCOUTFS_KEYS", at("keys"));
-        readWhole("dir/1");
+        deleted = List.of("removed", "dir/3");
+        String before = System.setProperty(Keyring.PROPERTY, at("keys"));
+        try {
+            readWhole("dir/1");
+        } finally {
+            System.getProperties().compute(Keyring.PROPERTY, (_, _) -> before);
+        }
     }
 
     @Test
     void storesEightWhoseCatalogsDiffer() throws Exception {
+        unpackMixed();
+        readWhole("dir/1", "holes", "healed", "inherited/stays", "only/stays");
+    }
+
+    @Test
+    void storesThatCanOnlyBeReadRestoreAndStage() throws Exception {
+        unpackMixed();
+        try (TestVolume volume = mount()) {
+            addStores();
+            try {
+                Programs.shell(10, "cd '%s'; for s in packed loose; do mount --bind -o ro $s $s; done".formatted(dir));
+                readStates();
+                readThroughAnAgent(top(), deleted);
+            } finally {
+                Programs.run(10, List.of("umount", "-l", at("packed"), at("loose")));
+            }
+            volume.unmount();
+        }
+        store("packed", 8);
+        store("loose", 8);
+    }
+
+    @Test
+    void aSnapshotFromBeforeTheMigrationLosesNothingByAPrune() throws Exception {
+        unpackMixed();
+        Programs.shell(60, "cd '%s'; mkdir snapshot; cp --sparse=always meta.img data.img snapshot".formatted(dir));
+        try (TestVolume volume = mount()) {
+            addStores();
+            Files.delete(top().resolve("healed"));
+            Files.delete(top().resolve("inherited/stays"));
+            archive("run", "--once");
+            pruneTwice();
+            volume.unmount();
+        }
+        Programs.shell(60, "cd '%s'; mv snapshot/* .".formatted(dir));
+        try (TestVolume volume = mount()) {
+            addStores();
+            assertThat(archive("run", "--once")).contains("new history");
+            pruneTwice();
+            readThroughAnAgent(top(), List.of());
+            readPrunedStates();
+            assertThat(archive("verify", "--all")).contains("damaged or missing 0");
+            volume.unmount();
+        }
+    }
+
+    private void unpackMixed() throws Exception {
         unpack("mixed-f48882aa");
         store("packed", 8);
         store("loose", 8);
-        readWhole("dir/1", "holes", "healed", "inherited/stays", "only/stays");
+        deleted = List.of("mended", "inherited/removed");
     }
 
     @Test
@@ -163,6 +253,26 @@ class FrozenSitesIT {
         unpack("full-f48882aa");
         store("store", 8);
         readWhole("dir/1");
+    }
+
+    @Test
+    void storesNineWithATableAndACondemnedPack() throws Exception {
+        unpack("table-8429abb8");
+        store("packed", 9);
+        store("loose", 9);
+        deleted = List.of("inherited/removed", "removed", "dir/3");
+        Path condemned = dir.resolve("packed/"
+                + Files.readAllLines(dir.resolve("packed/upkeep/condemned"))
+                        .getLast()
+                        .split(" ", 2)[0]);
+        assertThat(condemned).exists();
+        try (TestVolume volume = mount()) {
+            addStores();
+            archive("prune");
+            assertThat(condemned).doesNotExist();
+            volume.unmount();
+        }
+        readWhole("dir/1", "holes", "healed", "inherited/stays");
     }
 
     private void upgradeAndReadWhole() throws Exception {
@@ -180,10 +290,8 @@ class FrozenSitesIT {
     private void readWhole(String... released) throws Exception {
         try (TestVolume volume = mount()) {
             requireOffline(released);
-            for (Map.Entry<String, Path> store : stores.entrySet()) {
-                archive("store", "add", store.getKey(), store.getValue().toString());
-            }
-            readThroughAnAgent(top());
+            addStores();
+            readThroughAnAgent(top(), deleted);
 
             Files.writeString(top().resolve("added"), "added");
             present += "279b8a60f444fa8b6275687ce7e44363d97f72f88e4a3285baf0d9ed812e4061  ./added\n";
@@ -192,13 +300,61 @@ class FrozenSitesIT {
             requireOffline(released);
             archive("verify", top() + "/added");
             archive("settings", "--release-after=never");
+            requireContinuedCatalog();
             readStates();
             assertThat(archive("verify", "--all")).contains("damaged or missing 0");
 
+            pruneTwice();
+            readPrunedStates();
+            if (!deleted.isEmpty()) {
+                readThroughAnAgent(top(), deleted);
+                archive("settings", "--release-after=0");
+                archive("run", "--once");
+                archive("settings", "--release-after=never");
+            }
+            requireOffline(released);
+
             archive("prune", "--min-age=0", "--discard-past", "--force");
-            readThroughAnAgent(top());
+            readThroughAnAgent(top(), List.of());
             volume.unmount();
             volume.check();
+        }
+    }
+
+    /** A state that builds on no other would have one segment, and take a read of the whole volume. */
+    private void requireContinuedCatalog() throws IOException {
+        for (Path store : stores.values()) {
+            if (Files.exists(store.resolve("catalog/states"))
+                    && !Files.readString(store.resolve("store")).contains(" key=")) {
+                Path first = states(store).stream()
+                        .filter(state -> state.getParent().toString().endsWith("-0000000000000000"))
+                        .findFirst()
+                        .orElseThrow();
+                assertThat(Files.readAllLines(first))
+                        .filteredOn(line -> line.matches("\\p{XDigit}{16} .*"))
+                        .hasSizeGreaterThan(1);
+            }
+        }
+    }
+
+    private void addStores() throws Exception {
+        for (Map.Entry<String, Path> store : stores.entrySet()) {
+            archive("store", "add", store.getKey(), store.getValue().toString());
+        }
+        // A frozen past gets older with each day.
+        archive("settings", "--keep-past=36500d", "--release-after=never");
+    }
+
+    /** The first prune condemns the former objects, and the second one does not wait for the days to pass. */
+    private void pruneTwice() throws Exception {
+        archive("prune", "--min-age=0");
+        archive("prune", "--min-age=0", "--now");
+        for (Path store : stores.values()) {
+            try (Stream<Path> files = Files.walk(store)) {
+                assertThat(files.filter(Files::isRegularFile)
+                                .map(file -> store.relativize(file).toString()))
+                        .noneMatch(name -> name.matches("(catalog/states|catalog/ended|moved|retired|verified)/.*"));
+            }
         }
     }
 
@@ -217,11 +373,14 @@ class FrozenSitesIT {
         }
     }
 
-    private void readThroughAnAgent(Path top) throws Exception {
+    private void readThroughAnAgent(Path top, List<String> removed) throws Exception {
         try (ArchiveAgent agent = new ArchiveAgent(top, "", dir.resolve("agent.log"), environment)) {
             agent.start();
             try {
                 requireFiles(top, present);
+                for (String file : removed) {
+                    undelete(file);
+                }
             } catch (AssertionError e) {
                 throw new AssertionError("the agent says:\n" + agent.log(), e);
             }
@@ -229,40 +388,113 @@ class FrozenSitesIT {
         }
     }
 
-    private void readStates() throws Exception {
+    private void undelete(String file) throws Exception {
+        String path = top() + "/" + file;
+        Path into = Files.createTempDirectory(dir, "undeleted");
+        assertThat(InProcess.run("archive", "deleted", top().toString()).out()).contains(file + "\n");
+        assertThat(InProcess.run("archive", "log", path).exitCode()).isZero();
+        InProcess.Result result = InProcess.run("archive", "undelete", "--into=" + into, path);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        String last = states.lines()
+                .filter(line -> line.endsWith("  ./" + file))
+                .toList()
+                .getLast();
+        requireFiles(into, last.substring(0, SUM_CHARS) + "  " + Path.of(file).getFileName() + "\n");
+    }
+
+    /** What a store must keep of one moment. */
+    private record Kept(String store, long time, Path path, String sums) {}
+
+    private List<Kept> keptStates() {
+        List<Kept> all = new ArrayList<>();
         for (String state : states.splitWithDelimiters("(?m)^# ", 0)) {
             if (state.contains("\n")) {
                 List<String> words =
                         List.of(state.substring(0, state.indexOf('\n')).split(" "));
                 for (String store : words.subList(2, words.size())) {
-                    restore(store, words.get(0), Path.of(words.get(1)), state.substring(state.indexOf('\n') + 1));
+                    all.add(new Kept(
+                            store,
+                            Long.parseLong(words.get(0)),
+                            Path.of(words.get(1)),
+                            state.substring(state.indexOf('\n') + 1)));
                 }
             }
         }
+        return all;
     }
 
-    private void restore(String store, String time, Path path, String sums) throws Exception {
-        Path tree = Files.createDirectory(dir.resolve(store + "-at-" + time));
-        Path into = Files.createDirectories(Path.of(tree + "/" + (path.getParent() == null ? "" : path.getParent())));
-        archive("restore", "-s", store, "--at=@" + time, "--path=" + path, "--into=" + into);
-        requireFiles(tree, sums);
+    private void readStates() throws Exception {
+        for (Kept kept : keptStates()) {
+            Path tree = Files.createTempDirectory(dir, kept.store);
+            scoutfs(restore(kept, kept.time, tree));
+            requireFiles(tree, kept.sums);
+        }
     }
 
-    private void restoreFromCartridges(String... options) throws Exception {
-        Path second = Files.createDirectory(dir.resolve("second"));
+    /** Prune thins out an old state with which nothing ends, so the contents of a time may be in a later state. */
+    private void readPrunedStates() throws Exception {
+        Set<String> found = new HashSet<>(sums(present));
+        for (Kept kept : keptStates().reversed()) {
+            for (Iterator<Long> times = timesFrom(kept).iterator();
+                    times.hasNext() && !found.containsAll(sums(kept.sums)); ) {
+                Path tree = Files.createTempDirectory(dir, kept.store);
+                Programs.Result _ = run(restore(kept, times.next(), tree));
+                found.addAll(sums(Programs.shell(300, "find '%s' -type f -exec sha256sum {} +".formatted(tree))));
+            }
+            assertThat(found).as("%s at %s", kept.store, kept.time).containsAll(sums(kept.sums));
+        }
+    }
+
+    private SortedSet<Long> timesFrom(Kept kept) throws IOException {
+        SortedSet<Long> times = new TreeSet<>(List.of(kept.time));
+        states(stores.get(kept.store))
+                .forEach(state -> times.add(Long.parseLong(state.getFileName().toString(), 0, 12, 10)));
+        return times.tailSet(kept.time);
+    }
+
+    private static List<Path> states(Path store) throws IOException {
+        try (Stream<Path> files = Files.walk(store.resolve("catalog/histories"))) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private static List<String> sums(String list) {
+        return list.lines()
+                .map(line -> line.replace("\\", "").substring(0, SUM_CHARS))
+                .toList();
+    }
+
+    private String[] restore(Kept kept, long time, Path tree) throws IOException {
+        Path into = Files.createDirectories(
+                Path.of(tree + "/" + (kept.path.getParent() == null ? "" : kept.path.getParent())));
+        return new String[] {
+            "archive",
+            "restore",
+            "-p",
+            at("mnt"),
+            "-s",
+            kept.store,
+            "--at=@" + time,
+            "--path=" + kept.path,
+            "--into=" + into
+        };
+    }
+
+    private void restoreFromCartridges(String name, String... options) throws Exception {
+        Path second = Files.createDirectory(dir.resolve(name));
         Programs.shell(
                 10,
                 "cd '%s'; truncate -s 64G meta.img data.img; cp -a '%s' library"
                         .formatted(second, environment.get("SCOUTFS_TAPE_FOLDER")));
-        String library = environment.put("SCOUTFS_TAPE_FOLDER", at("second/library"));
+        String library = environment.put("SCOUTFS_TAPE_FOLDER", at(name + "/library"));
         List<String> words = new ArrayList<>(List.of("archive", "restore", "--from-tape", "--only"));
         words.addAll(List.of(options));
-        words.addAll(List.of("-Q", "0,127.0.0.1," + PORT, "--store", at("second/store")));
-        words.addAll(List.of(at("second/meta.img"), at("second/data.img")));
+        words.addAll(List.of("-Q", "0,127.0.0.1," + PORT, "--store", at(name + "/store")));
+        words.addAll(List.of(at(name + "/meta.img"), at(name + "/data.img")));
         scoutfs(words.toArray(String[]::new));
         try (TestVolume restored = TestVolume.existing(second)) {
             restored.mount("");
-            readThroughAnAgent(restored.mountPoint());
+            readThroughAnAgent(restored.mountPoint(), List.of());
             restored.unmount();
             restored.check();
         }
@@ -352,16 +584,23 @@ class FrozenSitesIT {
         return scoutfs(all.toArray(String[]::new));
     }
 
-    /** A command gets a process of its own only if it needs an environment. */
     private String scoutfs(String... words) throws IOException, InterruptedException {
-        if (environment.isEmpty()) {
+        Programs.Result result = run(words);
+        assertThat(result.exitCode())
+                .as("%s: %s", List.of(words), result.output())
+                .isZero();
+        return result.output();
+    }
+
+    /** A command gets a process of its own only if it needs the variable that names the library. */
+    private Programs.Result run(String... words) throws IOException, InterruptedException {
+        if (!environment.containsKey("SCOUTFS_TAPE_FOLDER")
+                || List.of("settings", "prune").contains(words[1])) {
             InProcess.Result result = InProcess.run(words);
-            String output = result.out() + result.err();
-            assertThat(result.exitCode()).as("%s: %s", List.of(words), output).isZero();
-            return output;
+            return new Programs.Result(result.exitCode(), result.out() + result.err());
         }
         List<String> command = new ArrayList<>(ArchiveAgent.command(environment));
         command.addAll(List.of(words));
-        return Programs.succeed(300, command);
+        return Programs.run(300, command);
     }
 }

@@ -26,7 +26,7 @@ class UpgradeIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path LAUNCHER = ROOT.resolve("app/target/releases/" + FROM + "/scoutfs");
     private static final String JAVA = "SCOUTFS_JAVA_HOME=" + System.getProperty("java.home");
-    private static final String REFUSED = "it is of version 8";
+    private static final String REFUSED = "it is of version 9";
     private static final int PORT = 23780;
 
     @TempDir

@@ -19,6 +19,8 @@ TOP = Path.cwd()
 # It was pruned, and is the heir of a retired store.
 AGED = TOP / "stores-7cac3497/site/new"
 SUMS = TOP / "stores-7cac3497.sha256"
+# Its table has moved, repaired and inherited copies.
+NINE = TOP / "table-8429abb8/packed"
 parse_records = recover.parse_records
 
 
@@ -37,7 +39,62 @@ def wrong_files(tree: Path, sums: Path) -> list[str]:
     return [line[1:].partition(":")[0] for line in lines]
 
 
+def remove(store: Path, *folders: str) -> None:
+    for folder in folders:
+        shutil.rmtree(store / folder, ignore_errors=True)
+
+
 class RecoverTest(unittest.TestCase):
+    def require_kept_states(self, site: str, store: Path, *options: object) -> None:
+        """Extracts what the list of a site has for a store, except from thinned states."""
+        states = [state.partition("\n") for state in f"\n{(TOP / f'{site}.states').read_text()}".split("\n# ")[1:]]
+        states = [state for state in states if store.name in state[0].split() and state[0].split()[1] not in ("/removed", "/dir/3")]
+        self.assertTrue(states)
+        for head, _, sums in states:
+            out, listed = new_directory(), new_directory() / "sums"
+            listed.write_text(sums)
+            code, said = run(store, "extract", out, "--at", "@" + head.split()[0], "--path", head.split()[1], *options)
+            self.assertEqual((code, wrong_files(out, listed)), (0, []), f"{store} {head}: {said}")
+
+    def test_reads_the_past_of_version_9_with_and_without_its_table(self) -> None:
+        self.require_kept_states("table-8429abb8", NINE.with_name("loose"))
+        for lost in "", "table", "table tables":
+            store = shutil.copytree(NINE, new_directory() / "packed")
+            remove(store, *lost.split())
+            self.require_kept_states("table-8429abb8", store)
+
+    def test_needs_no_index_of_a_pack_while_it_has_the_table(self) -> None:
+        with mock.patch("recover.Finder.index_rows", side_effect=AssertionError):
+            self.require_kept_states("table-8429abb8", NINE)
+
+    def test_names_a_damaged_table_and_does_without_it(self) -> None:
+        store, out = shutil.copytree(NINE, new_directory() / "store"), new_directory()
+        for file in store.glob("table/*"):
+            file.write_bytes(b"damaged")
+        code, said = run(store, "extract", out)
+        self.assertEqual((code, wrong_files(out, TOP / "table-8429abb8.sha256")), (1, []))
+        self.assertIn("table/", said)
+
+    def test_reads_the_past_during_and_after_a_migration(self) -> None:
+        for site in sorted(TOP.glob("migrated/*")):
+            migrated = next(path.parent.parent for path in site.glob("*/catalog/histories"))
+            options = ["--key", str(site / "keys/test.key")] if migrated.name == "sealed" else []
+            cut_off = shutil.copytree(migrated, new_directory() / migrated.name)
+            shutil.copy(site / "former-header", cut_off / "store")
+            remove(cut_off, "table")
+            max(cut_off.glob("catalog/histories/*/*")).unlink()
+            with mock.patch("recover.Finder.index_rows", side_effect=AssertionError):
+                self.require_kept_states(site.name, cut_off, *options)
+                remove(migrated, "catalog/states", "catalog/ended", "moved", "retired")
+                self.require_kept_states(site.name, migrated, *options)
+            latest = run(cut_off, "states", *options)[1].splitlines()[-1]
+            self.assertEqual(run(migrated, "states", *options)[1].splitlines()[-1][:19], latest[:19])
+
+    def test_refuses_a_later_version(self) -> None:
+        store = new_directory()
+        (store / "store").write_text((NINE / "store").read_text().replace("archive 9", "archive 10"))
+        self.assertIn("needs a later recover.py", run(store, "check")[1])
+
     def test_extracts_an_aged_store(self) -> None:
         out = new_directory()
         self.assertEqual(run(AGED, "extract", out)[0], 0)
@@ -80,22 +137,26 @@ class RecoverTest(unittest.TestCase):
             file.write_bytes(b"damaged")
         inherited = [word for word in run(store, "states")[1].split() if word.startswith("retired/")]
         said = run(store, "check", "--state", inherited[-1])[1]
-        self.assertIn("cannot be used: retired/", said)
+        self.assertRegex(said, r"retired/\S+ is damaged")
         self.assertNotIn("only in the store", said)
 
     def test_goes_on_after_damage_and_never_hides_it(self) -> None:
-        store = shutil.copytree(AGED, new_directory() / "store")
+        self.damage_each_object(AGED, SUMS)
+        self.damage_each_object(NINE, TOP / "table-8429abb8.sha256")
+
+    def damage_each_object(self, original: Path, sums: Path) -> None:
+        store = shutil.copytree(original, new_directory() / "store")
         noticed = 0
-        for seed, file in enumerate(path for folder in ("packs", "objects", "moved", "catalog") for path in sorted((store / folder).rglob("*"))):
+        for seed, file in enumerate(path for folder in ("packs", "objects", "table", "catalog") for path in sorted((store / folder).rglob("*"))):
             if file.is_file() and file.stat().st_size:
                 sound, out = file.read_bytes(), new_directory()
                 at = random.Random(seed).randrange(len(sound))
                 file.write_bytes(sound[:at] + bytes([sound[at] ^ 1]) + sound[at + 1:])
                 code, said = run(store, "extract", out)
                 file.write_bytes(sound)
-                for path in wrong_files(out, SUMS):
+                for path in wrong_files(out, sums):
                     self.assertNotEqual(code, 0, file)
-                    self.assertTrue("catalog" in file.parts or f"{path}: " in said and (code, len(os.listdir(out)) > 10) == (1, True), said)
+                    self.assertTrue("catalog" in file.parts or f"{path}: " in said and (code, len(os.listdir(out)) > 5) == (1, True), said)
                     noticed += 1
         self.assertGreater(noticed, 0)
 

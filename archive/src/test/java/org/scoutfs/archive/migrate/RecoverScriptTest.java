@@ -1,4 +1,4 @@
-package org.scoutfs.archive;
+package org.scoutfs.archive.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,17 +12,26 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.mount.StoredVolumes;
 import org.scoutfs.testing.Needs;
 
-/** Runs the cases of {@code recover_test.py}, on stored test data. */
+/** Runs the cases of {@code recover_test.py}, on frozen stores before and after their migration. */
 @Tag("slow")
 class RecoverScriptTest {
     @Test
     void readsEarlierStoresAndSurvivesDamage(@TempDir Path dir) throws Exception {
-        Needs.programs("python3", "sha256sum");
-        for (String site : List.of("site-a76c0c22", "stores-7cac3497", "release-c4b7f929-v2")) {
+        Needs.programs("python3", "sha256sum", "age");
+        for (String site : List.of("site-a76c0c22", "stores-7cac3497", "release-c4b7f929-v2", "table-8429abb8")) {
             StoredVolumes.unpack(site + ".tar.xz", Files.createDirectory(dir.resolve(site)));
         }
-        for (String list : List.of("site-a76c0c22.sha256", "stores-7cac3497.sha256")) {
+        for (String list : List.of(
+                "site-a76c0c22.sha256", "stores-7cac3497.sha256", "table-8429abb8.sha256", "table-8429abb8.states")) {
             StoredVolumes.copy(list, dir);
+        }
+        for (String name : List.of("mixed-f48882aa/packed", "retired-7ff9044d/third", "thinned-7ff9044d/sealed")) {
+            FrozenStore frozen = FrozenStore.unpack(
+                    name,
+                    Files.createDirectories(dir.resolve("migrated/" + name).getParent()));
+            StoredVolumes.copy(frozen.site() + ".states", dir);
+            Files.copy(frozen.root().resolve("store"), frozen.top().resolve("former-header"));
+            frozen.migrate();
         }
         ProcessBuilder python = new ProcessBuilder(
                         "python3",

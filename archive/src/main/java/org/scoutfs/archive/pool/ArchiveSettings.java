@@ -105,7 +105,7 @@ public record ArchiveSettings(
     }
 
     public ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values, long changedSeconds) {
-        this(stores, values, changedSeconds, 0, MinCopies.DECIDED, new Unknown(Map.of(), Map.of()));
+        this(stores, values, changedSeconds, 0, MinCopies.DECIDED, new Unknown(KeepPast.PRUNED_BY_AGENTS, Map.of()));
     }
 
     private static int count(List<KnownStore> stores, Predicate<KnownStore> which) {

@@ -26,6 +26,9 @@ public final class KeepPast {
     private static final String CONFIRMED_AT = "keep-past-confirmed-at";
     private static final String CONFIRMED = "keep-past-confirmed";
 
+    /** The line that the settings of a new volume have, and those of earlier releases lack. */
+    static final Map<String, String> PRUNED_BY_AGENTS = Map.of("pruned-by", "agents");
+
     private KeepPast() {}
 
     /**
@@ -45,6 +48,21 @@ public final class KeepPast {
     public static boolean needsConfirmation(ArchiveSettings settings) {
         long seconds = settings.value(Setting.KEEP_PAST);
         return seconds < PLAUSIBLE_SECONDS && seconds != line(settings, CONFIRMED);
+    }
+
+    /**
+     * Returns whether the agents may prune. With earlier releases, a site may have kept more than its keep-past,
+     * because it never ran prune or gave it a longer time. So its agents wait until keep-past is set again.
+     */
+    public static boolean letsAgentsPrune(ArchiveSettings settings) {
+        return settings.unknown().lines().keySet().containsAll(PRUNED_BY_AGENTS.keySet());
+    }
+
+    /** Returns the settings with which the agents {@linkplain #letsAgentsPrune may prune}. */
+    public static ArchiveSettings withAgentsPruning(ArchiveSettings settings) {
+        Map<String, String> lines = new HashMap<>(settings.unknown().lines());
+        lines.putAll(PRUNED_BY_AGENTS);
+        return with(settings, lines, settings.changedSeconds());
     }
 
     /** Returns the keep-past that the administrator has set; 0 if it is unset. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.status.ProtectionCheck;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -70,7 +71,7 @@ public final class Schedule {
             verify(due);
         }
         // A prune that has failed is tried again each day.
-        if (prunes && isDue(pruned, VERIFY_SECONDS, now)) {
+        if (prunes && KeepPast.letsAgentsPrune(settings) && isDue(pruned, VERIFY_SECONDS, now)) {
             pruned = now;
             new Prune(context, Prune.Options.USUAL)
                     .run(stores)

@@ -57,7 +57,7 @@ final class AgentSession implements AutoCloseable {
     private static final long STRANDED_MS = 2000;
 
     /** The time before the first look at whether upkeep is due, and between two such looks. */
-    private static final long UPKEEP_MS = 10 * 60_000;
+    private static final long UPKEEP_MS = Long.getLong("scoutfs.upkeep_ms", 10 * 60_000);
 
     private static final long JOIN_POLL_MS = 250;
 

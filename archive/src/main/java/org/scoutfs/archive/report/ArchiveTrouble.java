@@ -21,8 +21,10 @@ public enum ArchiveTrouble {
     DAMAGED,
     /** Files that are due are not released, for a reason other than a damaged copy. */
     RELEASING,
-    /** Scheduled verification has stopped, or is overdue. This is detected from the data in the store. */
+    /** Verification has stopped, or is overdue. This is detected from the data in the store. */
     UNVERIFIED,
+    /** No prune has got to its end for too long. This is detected in the same way. */
+    UNPRUNED,
     /** Files wait for a cartridge that is not in the library, or cannot be loaded. */
     TAPE,
     /**

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.value.TimeSpan;
@@ -25,6 +27,7 @@ public final class KeepPast {
     // These lines of the settings are no Setting, because nobody sets them.
     private static final String CONFIRMED_AT = "keep-past-confirmed-at";
     private static final String CONFIRMED = "keep-past-confirmed";
+    private static final String LATEST_GIVEN_UP = "latest-given-up.";
 
     /** The line that the settings of a new volume have, and those of earlier releases lack. */
     static final Map<String, String> PRUNED_BY_AGENTS = Map.of("pruned-by", "agents");
@@ -146,6 +149,24 @@ public final class KeepPast {
             lines.put(horizonLine(id), Long.toString(Math.max(seconds, before)));
         }
         return with(settings, lines, settings.changedSeconds());
+    }
+
+    /** Returns the settings in which a full store has also given up the state that was the latest at its horizon. */
+    public static ArchiveSettings withLatestGivenUp(ArchiveSettings settings, long store) {
+        Map<String, String> lines = new HashMap<>(settings.unknown().lines());
+        lines.put(LATEST_GIVEN_UP + HexFormat.of().toHexDigits(store), Long.toString(horizon(settings, store)));
+        return with(settings, lines, settings.changedSeconds());
+    }
+
+    /** Returns whether prune may have deleted contents of a state from a store, when that gave up its past. */
+    public static boolean hasGivenUp(ArchiveSettings settings, long store, CatalogState state, Catalog catalog)
+            throws IOException {
+        long horizon = horizon(settings, store);
+        return state.unixSeconds()
+                        <= line(settings, LATEST_GIVEN_UP + HexFormat.of().toHexDigits(store))
+                || state.unixSeconds() <= horizon
+                        && catalog.allStates().stream()
+                                .anyMatch(later -> later.compareTo(state) > 0 && later.unixSeconds() <= horizon);
     }
 
     private static ArchiveSettings with(ArchiveSettings settings, Map<String, String> lines, long changedSeconds) {

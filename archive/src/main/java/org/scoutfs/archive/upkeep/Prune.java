@@ -379,6 +379,9 @@ public final class Prune {
                 && options.minPastSeconds == 0
                 && room == Room.EMPTY_OBJECTS
                 && !store.layout().needsDrives();
+        if (givesUpLatest && !options.dryRun) {
+            ArchiveSettings.change(volume, host.clock(), present -> KeepPast.withLatestGivenUp(present, store.id()));
+        }
         Promise usual = Promise.of(
                 store.id(), plan.settings, plan.past, Math.min(plan.keptSeconds, plan.now - options.minPastSeconds));
         Promise promise = givesUpLatest ? want -> want.state() == null ? usual.of(want) : Duty.NONE : usual;

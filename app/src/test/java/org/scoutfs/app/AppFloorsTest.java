@@ -34,7 +34,7 @@ class AppFloorsTest {
             "common.value common.system archive.threads archive.transfer",
             "common.command",
             "common.log common.output common.progress archive.storage archive.age",
-            "common.ioctl archive.storage.s3",
+            "common.ioctl archive.storage.s3 archive.segment",
             "common.mounts app.man app.print",
             "archive.store",
             "app.control app.unmounted archive.catalog",
@@ -43,12 +43,11 @@ class AppFloorsTest {
             "archive.pool",
             "archive.rules",
             "archive.files archive.review archive.movers",
-            "archive.inventory archive.gate",
-            "archive.prune",
+            "archive.gate",
             "archive.stage archive.release archive.restore",
             "archive.copy archive.past",
             "archive.status",
-            "archive.verify archive.retire",
+            "archive.upkeep",
             "archive.agent",
             "archive.tape.cartridges",
             "archive.tape.layout",
@@ -61,7 +60,8 @@ class AppFloorsTest {
             "app.bulk app.facts app.requestfiles app.usercommands app.quota",
             "app.archive app.demo app.locks app.scrub app.status app.support app.top",
             "app.fenced app.metrics app.mounted app.tape",
-            "app");
+            "app",
+            "archive.migrate");
 
     private static final Map<String, Integer> FLOOR_OF = floorOf();
 
@@ -87,10 +87,20 @@ class AppFloorsTest {
                 .check(CLASSES);
     }
 
-    /** The gate and the inventory stand on one floor, so neither can use the other. */
+    /** A mistake in the join must not reach the check that is to catch it. */
+    @Test
+    void theGateKnowsNothingOfTheUpkeep() {
+        assertThat(FLOOR_OF.get("archive.gate")).isLessThan(FLOOR_OF.get("archive.upkeep"));
+    }
+
+    /** The store finds it as a service, so no other package can come to know the former formats. */
+    @Test
+    void nothingImportsTheMigration() {
+        assertThat(FLOORS).last().isEqualTo("archive.migrate");
+    }
+
     @Test
     void contentsAreDestroyedOnlyThroughTheGate() {
-        assertThat(FLOOR_OF.get("archive.gate")).isEqualTo(FLOOR_OF.get("archive.inventory"));
         assertThat(callers("archive.store.ArchiveStore", "deleteContents")).containsExactly("Gate");
         assertThat(callers("archive.store.CountedStorage", "deleteContents"))
                 .containsExactly("ArchiveStore", "CountedStorage");

@@ -66,11 +66,11 @@ install -m 755 "$root"/packaging/fence/* "$agent/"
 sed "s|@SCOUTFS@|$prefix/bin/scoutfs|" "$root/packaging/scoutfs-fenced" > "$agent/scoutfs-fenced"
 chmod 755 "$agent/scoutfs-fenced"
 sed -i "s|/usr/libexec|$prefix/libexec|" "$agent"/fence-*
-for unit in "$root"/packaging/scoutfs-*.{service,timer} "$root"/packaging/monitoring/scoutfs-*.service; do
+for unit in "$root"/packaging/scoutfs-*.service "$root"/packaging/monitoring/scoutfs-*.service; do
     sed "s|/usr/|$prefix/|g" "$unit" > "$dest/lib/systemd/system/${unit##*/}"
 done
 # Earlier versions had these units.
-rm -f -- "$dest"/lib/systemd/system/scoutfs-scrub@.{service,timer} "$etc"/systemd/system/*.wants/scoutfs-scrub@*.timer
+rm -f -- "$dest"/lib/systemd/system/scoutfs-{prune,scrub,verify}@.{service,timer} "$etc"/systemd/system/*.wants/scoutfs-{prune,scrub,verify}@*.timer
 # Installed pages may have names that are no longer used.
 rm -f -- "$dest"/share/doc/scoutfs/*.md
 install -m 644 "$root"/docs/*.* "$dest/share/doc/scoutfs/"

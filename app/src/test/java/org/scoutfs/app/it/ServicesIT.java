@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What systemd makes of the installed units, and of the lines for fstab in the documentation. */
 @Tag("slow")
@@ -28,7 +29,7 @@ class ServicesIT {
         #!/bin/bash
         printf '%s|' "$@" > /run/called.new
         mv /run/called.new /run/called
-        [[ $2 == verify || $2 == prune ]] || exec sleep infinity
+        exec sleep infinity
         """;
 
     /**
@@ -92,64 +93,46 @@ class ServicesIT {
         assertThat(started("archive", "/mnt/an-other")).isEqualTo("archive|run|-p|/mnt/an-other|--ca-bundle|/of/all|");
     }
 
-    @Test
-    void anUpgradeEndsTheScrubOfAnEarlierVersionAndDisablesItsTimer() throws Exception {
-        assertThat(withVolume("scrub", """
-            printf '%%s\\n' [Service] Type=oneshot ExecStart=/usr/bin/scoutfs > /run/units/scoutfs-scrub@.service
-            printf '%%s\\n' [Timer] OnCalendar=daily > /run/units/scoutfs-scrub@.timer
+    @ParameterizedTest
+    @ValueSource(strings = {"prune", "scrub", "verify"})
+    void anUpgradeEndsTheJobOfAnEarlierVersionAndDisablesItsTimer(String name) throws Exception {
+        assertThat(withVolume(name, """
+            printf '%%s\\n' [Service] Type=oneshot ExecStart=/usr/bin/scoutfs > /run/units/scoutfs-$name@.service
+            printf '%%s\\n' [Timer] OnCalendar=daily > /run/units/scoutfs-$name@.timer
             timer=${unit%%.service}.timer
             mount -t tmpfs tmpfs /etc/systemd/system
             mkdir /etc/systemd/system/timers.target.wants
-            ln -s /run/units/scoutfs-scrub@.timer "/etc/systemd/system/timers.target.wants/$timer"
+            ln -s /run/units/scoutfs-$name@.timer "/etc/systemd/system/timers.target.wants/$timer"
             systemctl start "$mount" "$timer"
             systemctl start --no-block "$unit"
             called
-            rm /run/units/scoutfs-scrub@.*
-            eval "$(grep 'scoutfs-scrub\\|daemon-reload' '%s')"
-            systemctl list-units --plain --no-legend 'scoutfs-scrub@*'
+            rm /run/units/scoutfs-$name@.*
+            eval "$(grep 'scrub,verify\\|daemon-reload' '%s')"
+            systemctl list-units --plain --no-legend "scoutfs-$name@*"
             ls /etc/systemd/system/timers.target.wants
             """.formatted(ROOT.resolve("packaging/package/hook"))))
                 .containsExactly("mounted");
     }
 
     @Test
-    void aVerificationHasItsOwnOptions() throws Exception {
-        configure("archive-run-a", "SCOUTFS_ARCHIVE_OPTIONS=\"--copies 2\"");
-        configure("archive-run-b", "SCOUTFS_ARCHIVE_OPTIONS=\"--copies 1\"\nSCOUTFS_VERIFY_OPTIONS=\"--budget 1T\"");
+    void anUpgradeNamesTheOptionsThatTheTimersHad() throws Exception {
+        configure("archive-run-p", "#SCOUTFS_VERIFY_OPTIONS=\nSCOUTFS_PRUNE_OPTIONS=\"--min-age 2y\"");
 
-        assertThat(started("verify", "/run/a"))
-                .isEqualTo("archive|verify|-p|/run/a|--budget|100G|--every|30d|--max-age|1y|");
-        assertThat(started("verify", "/run/b")).isEqualTo("archive|verify|-p|/run/b|--budget|1T|");
+        assertThat(on("eval \"$(sed -n '/if grep/,/fi$/p' '%s')\" 2>&1"
+                        .formatted(ROOT.resolve("packaging/package/hook"))))
+                .contains("archive-run-p.conf:SCOUTFS_PRUNE_OPTIONS=\"--min-age 2y\"", "scoutfs archive settings")
+                .doesNotContain("VERIFY");
     }
 
     @Test
-    void pruneHasItsOwnOptions() throws Exception {
-        configure("archive-run-p", "SCOUTFS_ARCHIVE_OPTIONS=\"--copies 1\"\nSCOUTFS_PRUNE_OPTIONS=\"--min-age 2d\"");
-
-        assertThat(started("prune", "/run/p")).isEqualTo("archive|prune|-p|/run/p|--min-age|2d|");
-    }
-
-    @Test
-    void servicesOfTheArchiveNeedNoConfiguration() throws Exception {
+    void anAgentNeedsNoConfiguration() throws Exception {
         Files.deleteIfExists(dir.resolve("etc/scoutfs/archive.conf"));
 
         assertThat(started("archive", "/mnt/bare")).isEqualTo("archive|run|-p|/mnt/bare|");
-        assertThat(started("verify", "/run/bare")).endsWith("|--max-age|1y|");
-        assertThat(started("prune", "/run/bare")).isEqualTo("archive|prune|-p|/run/bare|");
     }
 
     @ParameterizedTest
-    @MethodSource("timers")
-    void aTimerDoesNotMountTheVolume(String name) throws Exception {
-        assertThat(withVolume(name, """
-            mount --bind /bin/false /usr/bin/scoutfs
-            systemctl start "$unit" || echo failed
-            state
-            """)).containsExactly("unmounted");
-    }
-
-    @ParameterizedTest
-    @MethodSource("lastingServices")
+    @MethodSource("services")
     void aServiceThatRestartsDoesNotMountTheVolume(String name) throws Exception {
         assertThat(withVolume(name, """
             systemctl start "$mount" "$unit"
@@ -179,23 +162,9 @@ class ServicesIT {
     }
 
     static List<String> services() throws Exception {
-        return templates("@.service");
-    }
-
-    static List<String> timers() throws Exception {
-        return templates("@.timer");
-    }
-
-    static List<String> lastingServices() throws Exception {
-        List<String> names = new ArrayList<>(services());
-        names.removeAll(timers());
-        return names;
-    }
-
-    private static List<String> templates(String suffix) throws Exception {
         try (Stream<Path> files = Files.list(ROOT.resolve("packaging"))) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(file -> file.endsWith(suffix))
+                    .filter(file -> file.endsWith("@.service"))
                     .map(file -> file.substring("scoutfs-".length(), file.indexOf('@')))
                     .sorted()
                     .toList();
@@ -255,7 +224,6 @@ class ServicesIT {
     /** The words with which the service {@code scoutfs-NAME@} of a mount calls the command. */
     private static String started(String name, String mount) throws Exception {
         return on("""
-            if [[ '%2$s' == /run/* ]]; then mkdir '%2$s'; mount -t tmpfs tmpfs '%2$s'; fi
             systemctl --user start "$(systemd-escape -p --template=scoutfs-%1$s@.service '%2$s')"
             until [[ -e /run/called ]]; do sleep 0.05; done
             cat /run/called

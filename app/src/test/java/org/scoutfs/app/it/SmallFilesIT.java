@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,29 +55,15 @@ class SmallFilesIT {
 
     private void verifiesOnSchedule(TestVolume volume) throws IOException {
         String file = volume.mountPoint().resolve("f0").toString();
-        assertThat(succeeds(volume, "verify", "--report")).contains("scheduled: 0", "scoutfs-verify@");
-        assertThat(succeeds(volume, "verify", "--report", file)).contains("f0: ", ": read 2");
+        assertThat(succeeds(volume, "verify", "--report", file)).contains("f0: ", ": verified 2");
         assertThat(succeeds(volume, "verify", "--budget", "400K")).contains("verified 100 objects", "next run");
         assertThat(succeeds(volume, "verify", "--report", "--json"))
-                .contains("\"round_copies\":100", "\"complete_round_copies\":500", "\"oldest_unread\":\"/f");
-
-        List<String> unit = Files.readAllLines(Path.of("../packaging/scoutfs-verify@.service"));
-        String line = value(unit, "ExecStart=/usr/bin/scoutfs ")
-                .replace("%f", volume.mountPoint().toString())
-                .replace(
-                        "$SCOUTFS_VERIFY_OPTIONS",
-                        value(unit, "Environment=\"SCOUTFS_VERIFY_OPTIONS=").replace("\"", ""));
-        InProcess.Result timer = InProcess.run(line.split(" ", -1));
-        assertThat(timer.out()).as(timer.err()).contains("verified 400 objects", "the round is complete");
-        assertThat(succeeds(volume, "verify", "--report")).contains("scheduled: 1", "complete_round_copies: 500");
-    }
-
-    private static String value(List<String> lines, String start) {
-        return lines.stream()
-                .filter(line -> line.startsWith(start))
-                .findFirst()
-                .orElseThrow()
-                .substring(start.length());
+                .contains("\"round_copies\":100", "\"complete_round_copies\":500");
+        assertThat(succeeds(volume, "verify", "--budget", "100G", "--every", "30d", "--max-age", "1y"))
+                .contains("verified 400 objects", "the round is complete");
+        assertThat(succeeds(volume, "verify", "--report"))
+                .contains("complete_round_copies: 500")
+                .doesNotContain("problem");
     }
 
     private void keepsAFileWithAWrongSumOut(TestVolume volume) throws IOException {

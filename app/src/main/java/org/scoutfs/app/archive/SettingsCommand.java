@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "settings",
         description = {
-            "Show or change when files are archived and released, and how much of the past is kept.",
+            "Show or change when files are archived, released and verified, and how much of the past is kept.",
             "The volume keeps the settings, so the agents of all hosts follow them within seconds."
         },
         footer = {
@@ -54,7 +54,8 @@ final class SettingsCommand extends ListingCommand {
             paramLabel = "TIME",
             converter = SettingValues.Past.class,
             description = "Make prune keep deleted and overwritten files, and earlier states of the catalog, for"
-                    + " this long, or 'forever'. Prune permanently deletes older ones. Default: forever.")
+                    + " this long, or 'forever'. The agents prune each week, and delete older ones for good. Default:"
+                    + " forever.")
     private @Nullable Long keepPast;
 
     @Option(
@@ -115,6 +116,7 @@ final class SettingsCommand extends ListingCommand {
     private PastShortening shortening(VolumeStores stores, long seconds) throws FsException, IOException {
         ArchiveSettings present = stores.settings();
         if (!force
+                && KeepPast.letsAgentsPrune(present)
                 && seconds >= present.value(Setting.KEEP_PAST)
                 && !KeepPast.needsConfirmation(present.with(Setting.KEEP_PAST, seconds))) {
             // A longer past stops a running prune, so it does not wait for the stores.
@@ -156,6 +158,9 @@ final class SettingsCommand extends ListingCommand {
             // This is a decision, which the stores have to keep if the volume goes back to snapshots.
             next = next.with(Setting.KEEP_PAST, TimeSpan.FOREVER);
         }
+        if (keepPast != null) {
+            next = KeepPast.withAgentsPruning(next);
+        }
         String problem = PolicyOptions.watermarkProblem(next.values());
         if (!problem.isEmpty()) {
             throw mistake(problem);
@@ -168,7 +173,7 @@ final class SettingsCommand extends ListingCommand {
         public String text() {
             StringBuilder text = new StringBuilder();
             for (Setting setting : Setting.values()) {
-                text.append("%-14s %s%s\n"
+                text.append("%-15s %s%s\n"
                         .formatted(
                                 setting.word() + ":",
                                 SettingValues.text(setting, settings.value(setting)),

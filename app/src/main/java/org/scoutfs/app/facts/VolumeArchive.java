@@ -133,6 +133,12 @@ public record VolumeArchive(
                             + TimeSpan.inWords(settings.value(Setting.KEEP_PAST)),
                     "set the time that you mean, as with 'scoutfs archive settings -p MOUNT --keep-past 90d'"));
         }
+        if (settings.activeStores() > 0 && !KeepPast.letsAgentsPrune(settings)) {
+            open.add(new Decision(
+                    "the agents do not prune, since keep-past was not set after the upgrade",
+                    "say how much of the past they must keep, as with 'scoutfs archive settings -p MOUNT --keep-past"
+                            + " forever'"));
+        }
         for (String name : names(store -> store.state() == KnownStore.State.RETIRING
                 && marksOf(store.id()).retirement().isEmpty())) {
             open.add(new Decision(

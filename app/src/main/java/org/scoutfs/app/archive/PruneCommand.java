@@ -171,6 +171,10 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
                                 + store.getValue().summary(dryRun));
                 problems += store.getValue().problems();
             }
+            if (discardsPast && !dryRun) {
+                // A restore learns from them which states may lack contents.
+                opened.stores().writeSettings(opened.volume(), opened.log());
+            }
             return problems == 0 ? 0 : 1;
         }
     }

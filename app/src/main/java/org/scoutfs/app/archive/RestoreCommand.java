@@ -16,6 +16,7 @@ import org.scoutfs.app.unmounted.MkfsCommand;
 import org.scoutfs.app.unmounted.QuorumSlotText;
 import org.scoutfs.app.unmounted.SuperBlockCommands;
 import org.scoutfs.app.unmounted.UnfinishedDataDevice;
+import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -420,6 +421,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
             log.plain("restoring the volume with fsid %016x as it was at %s"
                     .formatted(former.fsid(), LogRow.time(state.unixSeconds())));
             stateSeconds = state.unixSeconds();
+            remarkOnGivenUp(opened, catalog, state);
             JobProgress progress = new JobProgress(log, host.clock());
             RestorePlan plan = RestorePlan.ofVolume(
                     opened, catalog, state, (done, all) -> progress.at("step 1 of 3, inodes checked", done, all));
@@ -457,7 +459,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
                 + ": keep-past is " + TimeSpan.inWords(settings.value(Setting.KEEP_PAST))
                 + (only || !opened.missing().isEmpty()
                         ? ". A store that was not read may have newer ones, so check 'scoutfs archive settings' before"
-                                + " you prune"
+                                + " you start an agent, which prunes"
                         : ""));
         if (takeover != null) {
             takeover.give(made.state, made.fsid, this::remark);
@@ -468,7 +470,6 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         }
         step = Step.DONE;
         made.ruleRemarks.forEach(this::remark);
-        remarkOnGivenUp(opened, made.state);
         log.plain("mount it, and run 'scoutfs archive run' there: contents come when they are read");
         return made.unstaged || !whole ? EarlierFilesCommand.KEPT : 0;
     }
@@ -537,9 +538,9 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
         return new Made(mount.fsid(), plan.state(), former, secure, result, unstaged, ruleRemarks);
     }
 
-    private void remarkOnGivenUp(StoreSet opened, CatalogState state) {
+    private void remarkOnGivenUp(StoreSet opened, Catalog catalog, CatalogState state) throws IOException {
         for (ArchiveStore store : opened.all()) {
-            if (KeepPast.horizon(opened.settings(), store.id()) >= state.unixSeconds()) {
+            if (KeepPast.hasGivenUp(opened.settings(), store.id(), state, catalog)) {
                 remark("prune has given up the past in " + store.location()
                         + " since this state; if the state has files that were removed by then, 'scoutfs"
                         + " archive verify --all' names them");

@@ -399,7 +399,27 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: verification is overdue"
-              description: "Enable and start the daily verification (see 'Fixity' in archive.md) or raise its budget, or run 'scoutfs archive verify -p MOUNT --all'."
+              description: "The agents verify each day: see that one runs, read its log, or raise the budget with 'scoutfs archive settings'. 'scoutfs archive verify -p MOUNT --all' reads all copies at once."
+
+  - name: the prune of one store has stopped, and then ends again
+    interval: 10s
+    input_series:
+      - series: 'scoutfs_archive_trouble{store="/tape", trouble="unpruned", instance="a:1"}'
+        values: 0x3 1x6 0x5
+      - series: 'scoutfs_archive_trouble{store="/disks", trouble="unpruned", instance="a:1"}'
+        values: 0x15
+    alert_rule_test:
+      - alertname: ScoutfsArchiveUnpruned
+        eval_time: 30s
+      - alertname: ScoutfsArchiveUnpruned
+        eval_time: 1m30s
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /tape}
+            exp_annotations:
+              summary: "/tape: prune is overdue"
+              description: "The agents prune each week: see that one runs. 'scoutfs archive prune -p MOUNT' says what is in the way."
+      - alertname: ScoutfsArchiveUnpruned
+        eval_time: 2m20s
 
   - name: a scrub is clean, and another one is not
     interval: 1m
@@ -587,7 +607,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: the agent cannot use this archive store"
-              description: "Mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT' if it is full. The agent tries again by itself, and the warning ends about a minute after the repair."
+              description: "Mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT --now' if it is full. The agent tries again by itself, and the warning ends about a minute after the repair."
       - alertname: ScoutfsArchiveStoreFails
         eval_time: 1m40s
       - alertname: ScoutfsArchiveStoreExposed

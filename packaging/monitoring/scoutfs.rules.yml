@@ -322,7 +322,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: the agent cannot use this archive store"
-          description: "Mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT' if it is full. The agent tries again by itself, and the warning ends about a minute after the repair."
+          description: "Mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT --now' if it is full. The agent tries again by itself, and the warning ends about a minute after the repair."
 
       - alert: ScoutfsArchiveStoreDisputed
         expr: max by (store, host) (scoutfs_archive_host_fault{fault="clone"}) == 1
@@ -388,7 +388,16 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: verification is overdue"
-          description: "Enable and start the daily verification (see 'Fixity' in archive.md) or raise its budget, or run 'scoutfs archive verify -p MOUNT --all'."
+          description: "The agents verify each day: see that one runs, read its log, or raise the budget with 'scoutfs archive settings'. 'scoutfs archive verify -p MOUNT --all' reads all copies at once."
+
+      - alert: ScoutfsArchiveUnpruned
+        expr: max by (store) (scoutfs_archive_trouble{trouble="unpruned"}) == 1
+        for: 4s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: prune is overdue"
+          description: "The agents prune each week: see that one runs. 'scoutfs archive prune -p MOUNT' says what is in the way."
 
       - alert: ScoutfsArchiveFilesFail
         expr: max by (store) (scoutfs_archive_trouble{trouble="archiving"}) == 1

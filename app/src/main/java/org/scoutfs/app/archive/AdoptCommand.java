@@ -78,7 +78,7 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
      * while this store was unavailable.
      */
     private static String adviceOnNewerFiles(ArchiveStore store, CatalogState last) {
-        return ("the last state in %s is of %s. If it has newer files than the volume, copy them before you prune:"
+        return ("the last state in %s is of %s. If it has newer files than the volume, copy them within keep-past:"
                         + " 'scoutfs archive ls' and 'restore --path' read it with --at @%d")
                 .formatted(store.location(), LogRow.time(last.unixSeconds()), last.unixSeconds());
     }

@@ -41,6 +41,9 @@ import picocli.CommandLine.Unmatched;
             "The agent uses the stores and settings of the volume, and follows their changes: see"
                     + " 'scoutfs archive store' and 'scoutfs archive settings'.",
             "",
+            "The agent that releases also verifies and repairs the stores each day, and prunes them each week. It"
+                    + " does neither with --once.",
+            "",
             "Without the settings release-after and high-water,"
                     + " files are released only by rules or on request: see 'scoutfs archive rules'.",
             "",

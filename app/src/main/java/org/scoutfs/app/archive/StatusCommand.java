@@ -19,7 +19,6 @@ import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -27,7 +26,6 @@ import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.Rates;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.status.LibraryReport;
@@ -49,8 +47,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Show what each store still lacks, how full the data device is, who waits for which files, and what is"
-                    + " wrong.",
+            "Show what each store still lacks, what prune has condemned, how full the data device is, who waits for"
+                    + " which files, and what is wrong.",
             "A terminal gets a summary. Pipes and files get lines of a name and a value, with the last report of each"
                     + " agent."
         },
@@ -67,6 +65,8 @@ import picocli.CommandLine.Option;
             "  problem_N      what is wrong with the store, its volume or a store that is missing",
             "  size_bytes, room_bytes, verified, reached_by, retirement",
             "                 as in the summary; a line is missing if that is not known",
+            "  pruned         when a prune last got to its end; 0 for never",
+            "  condemned_*    what it has found spare; after condemned_until, a prune begins to delete that",
             "  other *_bytes, archiving_* and staging_* rates, backlog_seconds",
             "                 figures of the whole volume; rates are those of the last minute",
             "  sent_* and received_* rates",
@@ -261,14 +261,7 @@ public final class StatusCommand extends ListingCommand {
         remarks(volume, mountPath, store).forEach(values::text);
         SortedSet<Long> damaged = store.damage().inos();
         if (!damaged.isEmpty()) {
-            values.unsigned("damaged_files", damaged.size());
-        }
-        int named = 0;
-        for (long ino : damaged.stream().limit(AgentTroubles.MAX_NAMED).toList()) {
-            DamageNotes.Note note = store.damage().get(ino);
-            if (note != null) {
-                values.text("damaged_file_" + ++named, note.text());
-            }
+            VerifyReport.addDamage(values, store, damaged);
         }
         String exposure = store.exposure();
         return exposure.isEmpty() ? values : values.text("warning", ArchiveTrouble.exposed(exposure));

@@ -84,8 +84,7 @@ public final class VerifyCommand extends FilesCommand {
             names = "--max-age",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --budget, make 'scoutfs status' warn from now on if a copy goes unverified for this"
-                    + " long, or if there is no run for a week. With 0, it warns only after a year without a run.")
+            description = "With --budget, replace the setting verify-max-age until the next such run.")
     private @Nullable Long maxAge;
 
     @Option(
@@ -162,7 +161,7 @@ public final class VerifyCommand extends FilesCommand {
         try {
             for (VerifyReport one : hasFiles() ? List.<VerifyReport>of() : reports) {
                 out.decoration(one == reports.getFirst() ? "" : "\n");
-                out.row(one.ofStore(host.clock().wallTime().seconds()));
+                out.row(one.ofStore(host.clock()));
             }
             forEachFile((file, ino) -> {
                 for (VerifyReport one : reports) {
@@ -175,14 +174,12 @@ public final class VerifyCommand extends FilesCommand {
     }
 
     private Verification.Options options(ArchiveSettings settings, ArchiveStore store) {
-        Verification.Budget usual = Verification.Budget.of(settings, store);
-        return budget == null
-                ? new Verification.Options(repair, true, null)
-                : new Verification.Options(
-                        repair,
-                        restoreCold,
-                        new Verification.Budget(
-                                budget, every == null ? 0 : every, maxAge == null ? usual.maxAgeSeconds() : maxAge));
+        if (budget == null) {
+            return new Verification.Options(repair, true, null);
+        }
+        long age = maxAge == null ? Verification.Budget.of(settings, store).maxAgeSeconds() : maxAge;
+        return new Verification.Options(
+                repair, restoreCold, new Verification.Budget(budget, every == null ? 0 : every, age));
     }
 
     private boolean verify(ArchiveContext context) throws FsException, IOException, InterruptedException {

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentTroubles;
+import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
-import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
@@ -21,6 +22,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.error.FsException;
+import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 
@@ -44,31 +46,34 @@ final class VerifyReport {
         this.damaged = store.damage().inos();
     }
 
-    NamedValues ofStore(long nowSeconds) throws FsException, IOException {
-
+    NamedValues ofStore(HostClock clock) throws IOException {
         NamedValues values = new NamedValues(NamedValues.Style.COLON).text("store", store.location());
+        ArchiveProgress progress = ArchiveProgress.of(store, clock);
+        String problem = progress.troubles().get(ArchiveTrouble.UNVERIFIED);
+        if (problem != null) {
+            values.text("problem", problem);
+        }
         if (state != null) {
-            String problem = state.problem(nowSeconds);
-            if (problem.isEmpty()) {
-                problem = store.layout().unreadMedia(state.pace().maxAgeSeconds(), nowSeconds);
-            }
-            if (!problem.isEmpty()) {
-                values.text("problem", problem);
-            }
             addRounds(values, state);
         }
+        time(values, "last_prune", progress.pruned().doneSeconds());
         if (TapeStores.isTapeStore(store)) {
             addOldestCartridge(values);
         }
-        values.unsigned("damaged_files", damaged.size());
+        addDamage(values, store, damaged);
+        return values;
+    }
+
+    /** Adds the number of a store's notes of damage, and the texts of the first ones. */
+    static void addDamage(NamedValues values, ArchiveStore store, SortedSet<Long> inos) throws IOException {
+        values.unsigned("damaged_files", inos.size());
         int named = 0;
-        for (long ino : damaged.stream().limit(AgentTroubles.MAX_NAMED).toList()) {
+        for (long ino : inos.stream().limit(AgentTroubles.MAX_NAMED).toList()) {
             DamageNotes.Note note = store.damage().get(ino);
             if (note != null) {
                 values.text("damaged_file_" + ++named, note.text());
             }
         }
-        return values;
     }
 
     private void addOldestCartridge(NamedValues values) throws IOException {
@@ -79,19 +84,15 @@ final class VerifyReport {
         }
     }
 
-    private void addRounds(NamedValues values, VerifyState verified) throws IOException {
+    private void addRounds(NamedValues values, VerifyState verified) {
         VerifyState.Round reading = verified.reading();
         add(values, "last_run", verified.run());
         if (reading != null) {
             add(values, "round", reading);
-            values.unsigned(
-                    "round_percent",
-                    Math.min(
-                            99,
-                            100 * reading.bytes() / Math.max(1, verified.pace().allBytes())));
+            long allBytes = Math.max(1, verified.pace().allBytes());
+            values.unsigned("round_percent", Math.min(99, 100 * reading.bytes() / allBytes));
         }
         add(values, "complete_round", verified.complete());
-        time(values, "last_prune", PruneState.read(store.storage()).doneSeconds());
     }
 
     private void add(NamedValues values, String name, VerifyState.@Nullable Round round) {
@@ -106,7 +107,6 @@ final class VerifyReport {
 
     NamedValues ofFile(Path path, long ino) throws FsException, IOException {
         ArchiveRecord record = record(ino);
-
         DamageNotes.Note note = damaged.contains(ino) ? store.damage().get(ino) : null;
         TapeCopy onTape =
                 record != null && TapeStores.isTapeStore(store) ? TapeCopy.of(store, record.location()) : null;

@@ -25,6 +25,7 @@ import org.scoutfs.archive.space.SpaceMarks;
 import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.AttributeChange;
@@ -102,6 +103,7 @@ final class ArchiveSteps {
         long id = host.random().nextNonZeroLong();
         try (DirectoryStorage storage = new DirectoryStorage(directory, id)) {
             new NewStore(id, volume.fsid(), /* packs= */ true).create(storage);
+            VerifyState.begunAt(host.clock().wallTime().seconds()).write(storage);
         }
         KnownStore store = new KnownStore(id, STORE_NAME, NameText.of(directory), KnownStore.State.ACTIVE, 0, 0);
         ArchiveSettings.change(volume, host.clock(), settings -> settings.with(store));

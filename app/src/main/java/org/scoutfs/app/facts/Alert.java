@@ -315,7 +315,7 @@ public enum Alert {
             Severity.WARNING,
             "the archive waits for a decision",
             "{run 'scoutfs status', which says what to decide and how}",
-            "Releases are held up for lack of copies, a setting is not confirmed, or a" + " retirement has stopped."),
+            "Releases are held up for lack of copies, a setting is not confirmed, or a retirement has stopped."),
     ARCHIVE_KEY_UNCONFIRMED(
             Severity.WARNING,
             "files are not released, because the key of a store has no second copy",
@@ -344,8 +344,8 @@ public enum Alert {
     ARCHIVE_STORE_FAILS(
             Severity.WARNING,
             "the agent cannot use this archive store",
-            "mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT' if it is full."
-                    + " The agent tries again by itself, and the warning ends about a minute after the repair",
+            "mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT --now' if it is"
+                    + " full. The agent tries again by itself, and the warning ends about a minute after the repair",
             "'scoutfs status' has the reason."),
     ARCHIVE_STORE_UNADOPTED(
             Severity.WARNING,
@@ -361,10 +361,15 @@ public enum Alert {
     ARCHIVE_UNVERIFIED(
             Severity.WARNING,
             "verification is overdue",
-            "enable and start the daily verification (see 'Fixity' in archive.md) or raise its budget, or run 'scoutfs"
-                    + " archive verify -p MOUNT --all'",
-            "The store was never verified, a copy has not been verified for a year or within --max-age, or the daily"
-                    + " runs have made no progress for a week."),
+            "the agents verify each day: see that one runs, read its log, or raise the budget with 'scoutfs archive"
+                    + " settings'. 'scoutfs archive verify -p MOUNT --all' reads all copies at once",
+            "The store was never verified, no run has ended for a week, or copies are not read within the setting"
+                    + " verify-max-age. Cartridges are read by 'scoutfs tape verify'."),
+    ARCHIVE_UNPRUNED(
+            Severity.WARNING,
+            "prune is overdue",
+            "the agents prune each week: see that one runs. 'scoutfs archive prune -p MOUNT' says what is in the way",
+            "No prune has got to its end for 15 days, so the store only grows. 'scoutfs status' has the reason."),
     TAPE_UNSERVED(
             Severity.WARNING,
             "no agent reports on the tape drives",

@@ -398,6 +398,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case LOST -> Alert.ARCHIVE_LACKS_CONTENTS;
             case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED;
             case UNVERIFIED -> Alert.ARCHIVE_UNVERIFIED;
+            case UNPRUNED -> Alert.ARCHIVE_UNPRUNED;
             case RELEASING -> Alert.RELEASES_REFUSED;
             case UNADOPTED -> Alert.ARCHIVE_STORE_UNADOPTED;
         };

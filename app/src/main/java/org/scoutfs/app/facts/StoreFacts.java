@@ -12,12 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
 import org.scoutfs.archive.status.DiskState;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.status.StoreMarks;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.common.output.Amounts;
@@ -204,6 +206,16 @@ public record StoreFacts(
                 + (cold.aboutSeconds() <= nowSeconds ? "" : ", all in about " + until);
     }
 
+    /** Says what the last prune has condemned; empty if that is nothing. */
+    public String condemnedText() {
+        ArchiveProgress known = progress.orNull();
+        PruneState.Condemned condemned = (known == null ? PruneState.NONE : known.pruned()).condemned();
+        return condemned.isEmpty()
+                ? ""
+                : "prune has condemned " + condemned.text() + "; a prune after "
+                        + LocalTimes.text(condemned.dueSeconds()) + " begins to delete them";
+    }
+
     @Override
     public void fields(FieldSink to) {
         to.text("store", path);
@@ -244,9 +256,7 @@ public record StoreFacts(
         });
     }
 
-    /**
-     * Returns size, room and the time of the last verification as far as they are known, by their names for programs.
-     */
+    /** Returns size, room and the results of the upkeep as far as they are known, by their names for programs. */
     public Map<String, Long> numbers() {
         Map<String, Long> numbers = new LinkedHashMap<>();
         space().ifKnown(space -> {
@@ -254,6 +264,14 @@ public record StoreFacts(
             numbers.put("room_bytes", space.roomBytes());
         });
         verifiedSeconds().ifKnown(seconds -> numbers.put("verified", seconds));
+        progress.map(ArchiveProgress::pruned).ifKnown(pruned -> {
+            PruneState.Condemned condemned = pruned.condemned();
+            numbers.put("pruned", pruned.doneSeconds());
+            numbers.put("condemned_states", condemned.states());
+            numbers.put("condemned_objects", condemned.copies());
+            numbers.put("condemned_bytes", condemned.bytes());
+            numbers.put("condemned_until", condemned.isEmpty() ? 0 : condemned.dueSeconds());
+        });
         return numbers;
     }
 }

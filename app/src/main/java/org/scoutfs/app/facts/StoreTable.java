@@ -80,7 +80,9 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
         }
         row.add(store.path());
         rows.add(row);
-        Stream.concat(Stream.of(store.retirementText(now), oldest(store, now), store.coldText(now)), causes.stream())
+        Stream<String> remarks =
+                Stream.of(store.retirementText(now), oldest(store, now), store.coldText(now), store.condemnedText());
+        Stream.concat(remarks, causes.stream())
                 .filter(text -> !text.isEmpty())
                 .forEach(text -> notes.add(store.name() + ": " + text));
     }

@@ -15,6 +15,7 @@ import org.scoutfs.app.facts.Stores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveBacklog;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.status.TapeProgress;
 import org.scoutfs.common.mounts.MountFacts;
@@ -136,6 +137,16 @@ final class Collector {
         }
     }
 
+    private static void add(PruneState pruned, Labels labels, Samples samples) {
+        samples.add(Metric.ARCHIVE_PRUNED, labels, pruned.doneSeconds());
+        samples.add(Metric.ARCHIVE_CONDEMNED_STATES, labels, pruned.condemned().states());
+        samples.add(Metric.ARCHIVE_CONDEMNED_BYTES, labels, pruned.condemned().bytes());
+        if (!pruned.condemned().isEmpty()) {
+            samples.add(
+                    Metric.ARCHIVE_CONDEMNED_UNTIL, labels, pruned.condemned().dueSeconds());
+        }
+    }
+
     private static void addTableRow(StoreFacts store, Labels labels, Samples samples) {
         StoreFacts.Owner owner = store.owner();
         if (owner != null) {
@@ -179,6 +190,7 @@ final class Collector {
             if (tape != null) {
                 TapeMetrics.add(tape, labels, samples);
             }
+            add(progress.pruned(), labels, samples);
             if (progress.verification() != null) {
                 add(progress.verification(), labels, samples);
             }

@@ -158,7 +158,7 @@ public enum Metric {
     ARCHIVE_VERIFIED(
             Type.GAUGE,
             "archive_store_verified_timestamp_seconds",
-            "When the last complete verification began, scheduled or not; 0 for never, missing for tape."),
+            "When the last complete verification began; 0 for never, missing for tape."),
     ARCHIVE_HOSTS(
             Type.GAUGE,
             "archive_store_hosts",
@@ -178,11 +178,15 @@ public enum Metric {
             "archive_trouble",
             "Whether something keeps agents of an archive store from their work.",
             label("trouble", ArchiveTrouble.values())),
-    ARCHIVE_VERIFY_ACTIVE(
-            Type.GAUGE, "archive_verify_timestamp_seconds", "When scheduled verification has last made progress."),
+    ARCHIVE_VERIFY_ACTIVE(Type.GAUGE, "archive_verify_timestamp_seconds", "When the last run of verification began."),
     ARCHIVE_VERIFY_COMPLETE(
             Type.GAUGE, "archive_verify_complete_timestamp_seconds", "When its last complete round began."),
     ARCHIVE_VERIFY_BYTES(Type.GAUGE, "archive_verify_round_bytes", "What its present round has read."),
+    ARCHIVE_PRUNED(Type.GAUGE, "archive_prune_timestamp_seconds", "When a prune last got to its end; 0 for never."),
+    ARCHIVE_CONDEMNED_STATES(Type.GAUGE, "archive_condemned_states", "States that the last prune has condemned."),
+    ARCHIVE_CONDEMNED_BYTES(Type.GAUGE, "archive_condemned_bytes", "Size of what the last prune has condemned."),
+    ARCHIVE_CONDEMNED_UNTIL(
+            Type.GAUGE, "archive_condemned_until_timestamp_seconds", "From when a prune may delete the first of it."),
     ARCHIVE_FILES(
             Type.GAUGE,
             "archive_backlog_files",

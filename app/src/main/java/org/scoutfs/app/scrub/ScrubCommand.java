@@ -89,8 +89,9 @@ public final class ScrubCommand extends CommandWithHelp implements Callable<Inte
             paramLabel = "TIME",
             converter = TimeSpan.class,
             defaultValue = "0",
-            description = "Do nothing if the last complete scrub began less than this ago, such as 30d. A scrub that was"
-                    + " interrupted goes on anyway.")
+            description =
+                    "Do nothing if the last complete scrub began less than this ago, such as 30d. A scrub that was"
+                            + " interrupted goes on anyway.")
     private long every;
 
     @Option(names = "--restart", description = "Start from the beginning instead of resuming an interrupted scrub.")

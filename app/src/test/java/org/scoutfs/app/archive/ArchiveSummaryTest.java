@@ -28,7 +28,17 @@ class ArchiveSummaryTest {
     private static StoreFacts facts(String place, Map<ArchiveTrouble, String> troubles, long files, boolean more) {
         return new StoreFacts(
                 place,
-                new ArchiveProgress(0, 7, ArchiveProgress.Agent.RUNNING, troubles, null, null, PruneState.NONE, null, Rates.NONE, null),
+                new ArchiveProgress(
+                        0,
+                        7,
+                        ArchiveProgress.Agent.RUNNING,
+                        troubles,
+                        null,
+                        null,
+                        PruneState.NONE,
+                        null,
+                        Rates.NONE,
+                        null),
                 new ArchiveBacklog(7, files, files << 20, DiskOnly.NONE, files == 0 ? 0 : NOW - 300, more, false),
                 DISK);
     }

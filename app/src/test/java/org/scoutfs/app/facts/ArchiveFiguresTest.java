@@ -25,7 +25,16 @@ class ArchiveFiguresTest {
 
     private static StoreFacts store(ArchiveBacklog backlog, long rate) {
         ArchiveProgress progress = new ArchiveProgress(
-                1, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, new Rates(rate, 3 * MIB), null);
+                1,
+                1,
+                ArchiveProgress.Agent.RUNNING,
+                Map.of(),
+                null,
+                null,
+                PruneState.NONE,
+                null,
+                new Rates(rate, 3 * MIB),
+                null);
         return new StoreFacts("store", progress, backlog, DISK);
     }
 
@@ -80,7 +89,16 @@ class ArchiveFiguresTest {
     @Test
     void nothingIsArchivedWithoutAnAgent() {
         ArchiveProgress last = new ArchiveProgress(
-                1, 1, ArchiveProgress.Agent.MISSING, Map.of(), null, null, PruneState.NONE, null, new Rates(MIB, MIB), null);
+                1,
+                1,
+                ArchiveProgress.Agent.MISSING,
+                Map.of(),
+                null,
+                null,
+                PruneState.NONE,
+                null,
+                new Rates(MIB, MIB),
+                null);
         assertThat(of(new StoreFacts("store", last, null, DISK)).rates()).isEqualTo(new Rates(0, MIB));
     }
 }

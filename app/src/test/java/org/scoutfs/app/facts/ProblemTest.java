@@ -288,7 +288,8 @@ class ProblemTest {
                     ArchiveProgress.Agent.RUNNING,
                     Map.of(ArchiveTrouble.STORE, reason),
                     null,
-                    null, PruneState.NONE,
+                    null,
+                    PruneState.NONE,
                     null,
                     Rates.NONE,
                     null);
@@ -308,7 +309,17 @@ class ProblemTest {
         Map<ArchiveTrouble, String> troubles = Map.of(ArchiveTrouble.UNADOPTED, "why", ArchiveTrouble.STORE, "old");
         StoreFacts store = new StoreFacts(
                 "/cold",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.MISSING, troubles, null, null, PruneState.NONE, null, Rates.NONE, null),
+                new ArchiveProgress(
+                        0,
+                        1,
+                        ArchiveProgress.Agent.MISSING,
+                        troubles,
+                        null,
+                        null,
+                        PruneState.NONE,
+                        null,
+                        Rates.NONE,
+                        null),
                 null,
                 null);
 
@@ -326,7 +337,8 @@ class ProblemTest {
         all.remove(ArchiveTrouble.UNADOPTED);
         StoreFacts store = new StoreFacts(
                 "/tape",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, PruneState.NONE, null, Rates.NONE, null),
+                new ArchiveProgress(
+                        0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, PruneState.NONE, null, Rates.NONE, null),
                 null,
                 null);
 
@@ -360,7 +372,17 @@ class ProblemTest {
                         "ScoutfsArchiveStoreDown");
         StoreFacts late = new StoreFacts(
                 "late",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
+                new ArchiveProgress(
+                        0,
+                        1,
+                        ArchiveProgress.Agent.RUNNING,
+                        Map.of(),
+                        null,
+                        null,
+                        PruneState.NONE,
+                        null,
+                        Rates.NONE,
+                        null),
                 new ArchiveBacklog(1, 5, 10, DiskOnly.of(10), 1_000, false, false),
                 null);
         assertThat(Problem.of(List.of(), List.of(late), 1_000 + 6 * 3600)).isEmpty();

@@ -15,7 +15,17 @@ import org.scoutfs.archive.store.PruneState;
 class StoreFactsTest {
     private static String text(long files, boolean more) {
         return text(
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
+                new ArchiveProgress(
+                        0,
+                        1,
+                        ArchiveProgress.Agent.RUNNING,
+                        Map.of(),
+                        null,
+                        null,
+                        PruneState.NONE,
+                        null,
+                        Rates.NONE,
+                        null),
                 new ArchiveBacklog(1, files, 10 * files, DiskOnly.NONE, 100, more, false));
     }
 
@@ -47,7 +57,8 @@ class StoreFactsTest {
                 ArchiveProgress.Agent.RUNNING,
                 Map.of(ArchiveTrouble.DAMAGED, "/a"),
                 null,
-                null, PruneState.NONE,
+                null,
+                PruneState.NONE,
                 null,
                 Rates.NONE,
                 null);
@@ -60,7 +71,17 @@ class StoreFactsTest {
     void aStoreThatLacksReleasedFilesIsAProblem() {
         StoreFacts filling = new StoreFacts(
                 "/mnt/new",
-                new ArchiveProgress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
+                new ArchiveProgress(
+                        0,
+                        1,
+                        ArchiveProgress.Agent.RUNNING,
+                        Map.of(),
+                        null,
+                        null,
+                        PruneState.NONE,
+                        null,
+                        Rates.NONE,
+                        null),
                 new ArchiveBacklog(1, 1, 10, DiskOnly.NONE, 100, false, true),
                 null);
         assertThat(Problem.of(List.of(), List.of(filling), 160))
@@ -78,7 +99,8 @@ class StoreFactsTest {
                         ArchiveProgress.Agent.RUNNING,
                         Map.of(ArchiveTrouble.DAMAGED, "/a"),
                         null,
-                        null, PruneState.NONE,
+                        null,
+                        PruneState.NONE,
                         null,
                         Rates.NONE,
                         null),

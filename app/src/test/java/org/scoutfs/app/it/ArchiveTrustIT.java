@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.status.FormerOwners;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.bulk.FileFacts;
@@ -189,7 +190,7 @@ class ArchiveTrustIT {
     @Test
     void anOrderlyStopLeavesACurrentCatalog() throws Exception {
         agent.start("--catalog-interval", "1h", "--interval", "1h");
-        await(() -> Files.exists(agent.store().resolve("catalog/states")));
+        await(() -> Files.exists(agent.store().resolve(CatalogState.FOLDER)));
         shell("echo last > report");
         agent.stop();
         assertThat(restore("/report")).isEqualTo(new Programs.Result(0, "last\n"));

@@ -93,10 +93,11 @@ echo 'The intruder has the keys of the hosts.'
 for file in mnt/tree/large mnt/tree/sub/conf*; do echo ransom > "$file"; done
 archive run --once
 archive settings --keep-past 0 --force
-archive prune --min-age 0
+archive prune --min-age 0 --now
 mc find host/tape/volume1/catalog/segments --exec 'mc cp -q hosts.json {}' > said
 mc cp -q hosts.json host/tape/volume1/store
-mc cp -q hosts.json host/tape/volume1/catalog/states/009999999999-7fffffff-0000000000000001-0000000000000001
+history=$(mc find host/tape/volume1/catalog/histories | tail -n 1)
+mc cp -q hosts.json "${history%/*}/009999999999-7fffffff-0000000000000001-0000000000000001"
 kept=$(versions)
 mc ls -r --versions --json owner/tape/volume1/store | grep -o '"versionId":"[^"]*' | cut -d '"' -f 4 > ids
 while read -r id; do fails mc rm --version-id "$id" host/tape/volume1/store; done < ids

@@ -51,7 +51,8 @@ start_agents() {
     local host
     for host in one two; do
         # shellcheck disable=SC2016 # The inner shell expands these.
-        unshare --uts sh -c 'hostname "$0" && exec "$@"' $host "${host_keys[@]}" "${launcher[@]}" archive run -p $host >> agent-$host.log 2>&1 &
+        unshare --uts sh -c 'hostname "$0" && exec "$@"' $host "${host_keys[@]}" JDK_JAVA_OPTIONS=-Dscoutfs.upkeep_ms=5000 \
+            "${launcher[@]}" archive run -p $host >> agent-$host.log 2>&1 &
         agents+=($!)
     done
     await two_stores_show '.* on (one|two)'
@@ -145,8 +146,8 @@ await all_archived
 cmp old.sums said
 archive state two/scans
 says '^(offline|partial|stub)\w* +2 '
-fails all_is_well
-says 'never'
+await all_is_well
+await grep -qs 'cold: verified [0-9]* objects' agent-{one,two}.log
 archive verify --all
 await all_is_well
 fails grep -rqa NEVER-ARCHIVED cold
@@ -235,7 +236,7 @@ says 'stores = \["next"\]'
 change 'echo STAYS-ON-SITE > patients/newest && touch -d @1700000000 patients patients/newest'
 sync -f two
 await all_archived
-archive prune
+archive prune --now
 archive verify --all
 await all_is_well
 save_state

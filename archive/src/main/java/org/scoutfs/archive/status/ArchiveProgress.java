@@ -28,6 +28,7 @@ import org.scoutfs.host.HostClock;
  * @param troubles the problems that keep the store's agents from their work, as the agents report them
  * @param cold the objects that are being restored from cold storage; null if there are none
  * @param verification the state of the verification; null if the store was never verified
+ * @param pruned how the last prune has ended, and what it has condemned
  * @param drives the status of the agent with the drives; empty if none runs, null if the store needs no drives
  * @param space null if the store reports none, as a bucket or tape does
  */
@@ -104,43 +105,43 @@ public record ArchiveProgress(
     }
 
     public static ArchiveProgress of(ArchiveStore store, HostClock clock) throws IOException {
+        long now = clock.wallTime().seconds();
         List<Map<String, String>> reported = reports(store);
         Agent agent = store.isLocked() ? Agent.RUNNING : lastRanOnce(reported) ? Agent.DONE : Agent.MISSING;
+        Map<String, String> archiver = reportOfArchiver(agent == Agent.RUNNING ? reported : List.of(), now);
         VerifyState verification = VerifyState.read(store.storage());
-        String unverified = verification == null
-                ? ""
-                : verification.problem(clock.wallTime().seconds());
-        Map<String, String> archiver = reportOfArchiver(
-                agent == Agent.RUNNING ? reported : List.of(), clock.wallTime().seconds());
         PruneState pruned = PruneState.read(store.storage());
-        if (unverified.isEmpty() && verification != null) {
-            unverified =
-                    pruned.overdue(verification.firstSeconds(), clock.wallTime().seconds());
+        Map<ArchiveTrouble, String> troubles = troubles(store, reported, now);
+        if (verification != null) {
+            troubles.put(ArchiveTrouble.UNVERIFIED, whyUnverified(store, verification, archiver, now));
+            troubles.put(ArchiveTrouble.UNPRUNED, pruned.overdue(verification.firstSeconds(), now));
+            troubles.values().removeIf(String::isEmpty);
         }
-        if (unverified.isEmpty() && verification != null) {
-            // Only without the agent's report are the records of all cartridges read.
-            UnreadMedium oldest = UnreadMedium.of(archiver);
-            unverified = oldest == null
-                    ? store.layout()
-                            .unreadMedia(
-                                    verification.pace().maxAgeSeconds(),
-                                    clock.wallTime().seconds())
-                    : oldest.problem(
-                            verification.pace().maxAgeSeconds(),
-                            clock.wallTime().seconds());
-        }
-        ArchiveProgress progress = new ArchiveProgress(
+        return new ArchiveProgress(
                 store.id(),
                 store.fsid(),
                 agent,
-                troubles(store, reported, clock.wallTime().seconds()),
-                Cold.of(reported, clock.wallTime().seconds()),
+                troubles,
+                Cold.of(reported, now),
                 verification,
                 pruned,
                 store.layout().needsDrives() ? archiver : null,
-                Rates.of(reported, clock.wallTime().seconds()),
+                Rates.of(reported, now),
                 store.space());
-        return unverified.isEmpty() ? progress : progress.with(ArchiveTrouble.UNVERIFIED, unverified);
+    }
+
+    /** Returns why the verification of a store or of its cartridges is overdue; empty if it is not. */
+    private static String whyUnverified(
+            ArchiveStore store, VerifyState verification, Map<String, String> archiver, long nowSeconds)
+            throws IOException {
+        String problem = verification.problem(nowSeconds);
+        if (!problem.isEmpty()) {
+            return problem;
+        }
+        // Only without the agent's report are the records of all cartridges read.
+        UnreadMedium oldest = UnreadMedium.of(archiver);
+        long maxAge = verification.pace().maxAgeSeconds();
+        return oldest == null ? store.layout().unreadMedia(maxAge, nowSeconds) : oldest.problem(maxAge, nowSeconds);
     }
 
     private static List<Map<String, String>> reports(ArchiveStore store) throws IOException {

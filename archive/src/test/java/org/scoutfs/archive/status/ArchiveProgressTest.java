@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -14,9 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress.Agent;
+import org.scoutfs.archive.storage.DirectoryStorage;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.VerifyState;
 
 /** Others see whether somebody archives, and do not disturb him. */
 class ArchiveProgressTest {
@@ -35,7 +41,8 @@ class ArchiveProgressTest {
         assertThat(ArchiveProgress.of(dir.toString()))
                 .usingRecursiveComparison()
                 .ignoringFields("store", "space")
-                .isEqualTo(new ArchiveProgress(0, FSID, Agent.MISSING, Map.of(), null, null, null, Rates.NONE, null));
+                .isEqualTo(new ArchiveProgress(
+                        0, FSID, Agent.MISSING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null));
         assertThat(ArchiveProgress.of(dir.toString()).space())
                 .extracting(ArchiveStore.Space::sizeBytes)
                 .isEqualTo(Files.getFileStore(dir).getTotalSpace());
@@ -67,6 +74,45 @@ class ArchiveProgressTest {
                 .containsExactly(
                         Map.entry(ArchiveTrouble.STORE, "No space left on device"),
                         Map.entry(ArchiveTrouble.ARCHIVING, "/a: no permission"));
+    }
+
+    @Test
+    void upkeepThatNeverBeginsIsOverdueButNotAtOnce() throws Exception {
+        ArchiveStore store = storeOfAge(6);
+        assertThat(troubles()).isEmpty();
+
+        VerifyState.begunAt(daysAgo(8)).write(store.storage());
+        assertThat(troubles()).containsOnlyKeys(ArchiveTrouble.UNVERIFIED);
+
+        VerifyState.begunAt(daysAgo(16)).write(store.storage());
+        assertThat(troubles()).containsOnlyKeys(ArchiveTrouble.UNVERIFIED, ArchiveTrouble.UNPRUNED);
+    }
+
+    @Test
+    void aPruneThatKeepsFailingIsOverdueWithItsReason() throws Exception {
+        ArchiveStore store = storeOfAge(100);
+        PruneState.Condemned nothing = PruneState.Condemned.NOTHING;
+
+        new PruneState(daysAgo(0), daysAgo(8), "a store is away", nothing).write(store.storage());
+        assertThat(troubles()).doesNotContainKey(ArchiveTrouble.UNPRUNED);
+
+        new PruneState(daysAgo(0), daysAgo(16), "a store is away", nothing).write(store.storage());
+        assertThat(troubles().get(ArchiveTrouble.UNPRUNED)).contains("a store is away");
+    }
+
+    private ArchiveStore storeOfAge(long days) throws IOException {
+        new NewStore(1, FSID, false).create(new DirectoryStorage(dir, 1));
+        ArchiveStore store = ArchiveStore.open(dir, 1);
+        VerifyState.begunAt(daysAgo(days)).write(store.storage());
+        return store;
+    }
+
+    private static long daysAgo(long days) {
+        return Instant.now().minus(Duration.ofDays(days)).getEpochSecond();
+    }
+
+    private Map<ArchiveTrouble, String> troubles() throws IOException {
+        return ArchiveProgress.of(dir.toString()).troubles();
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
@@ -27,7 +28,7 @@ final class MisplacedOptions {
     private List<String> stores = List.of();
 
     @Mixin
-    private PolicyOptions policy = new PolicyOptions();
+    PolicyOptions policy = new PolicyOptions();
 
     /**
      * Returns the error for the words of a command line that are no options of {@code archive run}.
@@ -54,8 +55,8 @@ final class MisplacedOptions {
                         .append(ShownText.asArgument(option.stringValues().getLast()));
             }
         }
-        if (options.policy.given().containsKey(Setting.HIGH_WATER)
-                && !options.policy.given().containsKey(Setting.LOW_WATER)) {
+        Map<Setting, Long> given = PolicyOptions.given(parser);
+        if (given.containsKey(Setting.HIGH_WATER) && !given.containsKey(Setting.LOW_WATER)) {
             values.append(" --unset low-water");
         }
         if (!values.isEmpty()) {

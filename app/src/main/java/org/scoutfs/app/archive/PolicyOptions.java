@@ -7,9 +7,11 @@ import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.common.value.TimeSpan;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The options of {@code archive settings} that say when files are archived, released and verified. */
+@SuppressWarnings("UnusedVariable") // given() reads the options by their names.
 final class PolicyOptions {
     @Option(
             names = "--release-after",
@@ -97,26 +99,13 @@ final class PolicyOptions {
                             + " that off. Default: 1y.")
     private @Nullable Long verifyMaxAge;
 
-    /** Returns the settings that were given on the command line. */
-    Map<Setting, Long> given() {
+    /** Returns the settings that a command was given. Each has an option of its name. */
+    static Map<Setting, Long> given(CommandLine command) {
         Map<Setting, Long> given = new EnumMap<>(Setting.class);
-        put(given, Setting.RELEASE_AFTER, releaseAfter);
-        put(given, Setting.HIGH_WATER, highWater);
-        put(given, Setting.LOW_WATER, lowWater);
-        put(given, Setting.KEEP, keep);
-        put(given, Setting.SETTLE, settle);
-        put(given, Setting.SPACE_WAIT, spaceWait);
-        put(given, Setting.VERIFY_BUDGET, verifyBudget);
-        put(given, Setting.BUCKET_BUDGET, bucketBudget);
-        put(given, Setting.VERIFY_EVERY, verifyEvery);
-        put(given, Setting.VERIFY_MAX_AGE, verifyMaxAge);
-        return given;
-    }
-
-    private static void put(Map<Setting, Long> given, Setting setting, @Nullable Long value) {
-        if (value != null) {
-            given.put(setting, value);
+        for (Setting setting : Setting.values()) {
+            given.compute(setting, (_, _) -> command.getParseResult().matchedOptionValue(setting.word(), null));
         }
+        return given;
     }
 
     /** Checks the watermarks among some settings, and returns an error message; empty if they are valid. */

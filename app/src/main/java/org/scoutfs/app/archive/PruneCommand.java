@@ -3,6 +3,7 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -92,13 +93,10 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             throws FsException, IOException {
         if (discardsPast && !force && !dryRun) {
             long seconds = context.nowSeconds();
+            long cutOff = seconds - Objects.requireNonNullElse(minAge, 0L);
+            Host host = context.stores().host();
             for (ArchiveStore store : stores) {
-                String lost = new Past(
-                                context.volume(),
-                                List.of(store),
-                                context.stores().host(),
-                                seconds)
-                        .expiring(seconds - (minAge == null ? 0 : minAge));
+                String lost = new Past(context.volume(), List.of(store), host, seconds).expiring(cutOff);
                 context.log().plain(store.location() + " would lose " + (lost.isEmpty() ? "no earlier state" : lost));
             }
             throw new FsException(
@@ -131,11 +129,7 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
             report.run();
             throw e;
         } finally {
-            try {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            } catch (IllegalStateException _) {
-                // A signal is ending the process, and the hook runs.
-            }
+            RestoreCommand.tryRemoveHook(hook);
         }
     }
 
@@ -143,7 +137,7 @@ public final class PruneCommand extends CommandWithHelp implements Callable<Inte
     public Integer call() throws FsException, IOException {
         try (Host host = Host.system();
                 ArchiveTarget.Opened opened = target.open(host, true)) {
-            ArchiveContext context = new ArchiveContext(opened.volume(), opened.stores(), opened.log());
+            ArchiveContext context = opened.context();
             // The stores that were named are opened first.
             int named = target.stores().places(opened.stores().settings()).size();
             List<ArchiveStore> chosen =

@@ -3,7 +3,6 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.scoutfs.app.usercommands.RequestOptions;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.release.CopiesUpgrade;
 import org.scoutfs.archive.release.NamedReleases;
@@ -12,7 +11,6 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -37,10 +35,7 @@ import picocli.CommandLine.Option;
             "  scoutfs archive release -p /mnt/volume --store /mnt/cold /mnt/volume/a/file",
             "  scoutfs archive release -p /mnt/volume --store /mnt/cold /mnt/volume/a"
         })
-public final class ReleaseCommand extends FilesCommand {
-    @Mixin
-    private RequestOptions requests = new RequestOptions();
-
+public final class ReleaseCommand extends RequestableCommand {
     @Option(
             names = {"-n", "--dry-run"},
             description = "Release nothing; only list the files that would be released.")
@@ -51,16 +46,6 @@ public final class ReleaseCommand extends FilesCommand {
         return dryRun
                 ? super.runWithoutStore(command, named)
                 : requests.run(commandLine(), IndexMark.Kind.RELEASE, named);
-    }
-
-    @Override
-    void checkOptions() {
-        requests.requireNone(commandLine());
-    }
-
-    @Override
-    List<Path> withListed(List<Path> arguments) throws FsException, IOException {
-        return requests.withListed(arguments);
     }
 
     @Override

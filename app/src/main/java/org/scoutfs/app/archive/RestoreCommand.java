@@ -291,7 +291,7 @@ final class RestoreCommand extends CommandWithHelp implements Callable<Integer> 
      *
      * @return false if the JVM is already shutting down
      */
-    private static boolean tryRemoveHook(Thread hook) {
+    static boolean tryRemoveHook(Thread hook) {
         try {
             return Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {

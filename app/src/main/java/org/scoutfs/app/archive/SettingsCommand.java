@@ -13,10 +13,9 @@ import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.ioctl.VolumePath;
-import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.ListingCommand;
+import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.common.output.Output;
-import org.scoutfs.common.output.Row;
 import org.scoutfs.common.value.TimeSpan;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -47,7 +46,7 @@ final class SettingsCommand extends ListingCommand {
     private VolumePath mount = new VolumePath();
 
     @Mixin
-    private PolicyOptions policy = new PolicyOptions();
+    PolicyOptions policy = new PolicyOptions();
 
     @Option(
             names = "--keep-past",
@@ -77,15 +76,9 @@ final class SettingsCommand extends ListingCommand {
 
     @Override
     protected void list(Output out) throws FsException, IOException {
-        Map<Setting, Long> given = policy.given();
-        if (keepPast != null) {
-            given.put(Setting.KEEP_PAST, keepPast);
-        }
-        if (minCopies != null) {
-            if (minCopies < 1 || minCopies > ArchiveSettings.MAX_STORES) {
-                throw mistake("--min-copies takes a number from 1 to " + ArchiveSettings.MAX_STORES);
-            }
-            given.put(Setting.MIN_COPIES, minCopies);
+        Map<Setting, Long> given = PolicyOptions.given(commandLine());
+        if (minCopies != null && (minCopies < 1 || minCopies > ArchiveSettings.MAX_STORES)) {
+            throw mistake("--min-copies takes a number from 1 to " + ArchiveSettings.MAX_STORES);
         }
         List<Setting> removed = unset.stream().map(this::setting).toList();
         if (!Collections.disjoint(removed, given.keySet())) {
@@ -108,7 +101,7 @@ final class SettingsCommand extends ListingCommand {
                     return past.reasons().isEmpty() ? next : KeepPast.confirm(next, now);
                 });
             }
-            out.row(new Values(stores.settings()));
+            out.row(values(stores.settings()));
         }
     }
 
@@ -168,25 +161,17 @@ final class SettingsCommand extends ListingCommand {
         return next;
     }
 
-    private record Values(ArchiveSettings settings) implements Row {
-        @Override
-        public String text() {
-            StringBuilder text = new StringBuilder();
-            for (Setting setting : Setting.values()) {
-                text.append("%-15s %s%s\n"
-                        .formatted(
-                                setting.word() + ":",
-                                SettingValues.text(setting, settings.value(setting)),
-                                settings.values().containsKey(setting) ? "" : " (default)"));
-            }
-            return text.toString();
+    private static NamedValues values(ArchiveSettings settings) {
+        StringBuilder text = new StringBuilder();
+        for (Setting setting : Setting.values()) {
+            String source = settings.values().containsKey(setting) ? "" : " (default)";
+            String value = SettingValues.text(setting, settings.value(setting));
+            text.append("%-15s %s%s\n".formatted(setting.word() + ":", value, source));
         }
-
-        @Override
-        public void fields(FieldSink to) {
-            for (Setting setting : Setting.values()) {
-                to.signed(setting.word().replace('-', '_'), settings.value(setting));
-            }
+        NamedValues values = NamedValues.shownAs(text.toString());
+        for (Setting setting : Setting.values()) {
+            values.signed(setting.word().replace('-', '_'), settings.value(setting));
         }
+        return values;
     }
 }

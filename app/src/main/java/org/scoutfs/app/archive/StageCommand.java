@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.scoutfs.app.usercommands.RequestOptions;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
@@ -19,7 +18,6 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -43,10 +41,7 @@ import picocli.CommandLine.Option;
             "  find . -name '*.dat' -print0 | scoutfs archive stage -0 -",
             "  scoutfs archive stage -p /mnt/volume --store /mnt/cold /mnt/volume/a/file"
         })
-public final class StageCommand extends FilesCommand {
-    @Mixin
-    private RequestOptions requests = new RequestOptions();
-
+public final class StageCommand extends RequestableCommand {
     @Option(
             names = {"-a", "--all"},
             description = "Stage all files of the volume.")
@@ -65,16 +60,6 @@ public final class StageCommand extends FilesCommand {
         return all || acceptOlder
                 ? super.runWithoutStore(command, named)
                 : requests.run(commandLine(), IndexMark.Kind.STAGE, named);
-    }
-
-    @Override
-    void checkOptions() {
-        requests.requireNone(commandLine());
-    }
-
-    @Override
-    List<Path> withListed(List<Path> arguments) throws FsException, IOException {
-        return requests.withListed(arguments);
     }
 
     @Override

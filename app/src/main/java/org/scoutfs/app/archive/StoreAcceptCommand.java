@@ -3,7 +3,6 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
@@ -15,13 +14,10 @@ import org.scoutfs.archive.roster.Stamps;
 import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.command.Advice;
-import org.scoutfs.common.command.CommandWithHelp;
-import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,10 +32,7 @@ import picocli.CommandLine.Parameters;
                     + " 'scoutfs archive verify --all' finds nothing missing."
         },
         footer = {"", "Example:", "  scoutfs archive store accept -p /mnt/volume cold"})
-final class StoreAcceptCommand extends CommandWithHelp implements Callable<Integer> {
-    @Mixin
-    private VolumePath mount = new VolumePath();
-
+final class StoreAcceptCommand extends VolumeStoresCommand {
     @Parameters(paramLabel = "STORE", description = "The name of the store, or its directory or bucket.")
     private String name = "";
 
@@ -49,43 +42,38 @@ final class StoreAcceptCommand extends CommandWithHelp implements Callable<Integ
     private boolean force;
 
     @Override
-    public Integer call() throws FsException, IOException {
-        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
-        try (Host host = Host.system();
-                VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
-            KnownStore known = stores.find(name);
-            if (!known.state().isUsable()) {
-                throw new FsException(
-                        Errno.EINVAL,
-                        "the store " + known.shown() + " is " + known.state().word(),
-                        new Advice(known.takeBackAdvice()));
-            }
-            try (StoreSet opened = stores.open(new ArchiveSettings(List.of(known), Map.of(), 0))
-                    .requireAll()) {
-                ArchiveStore store = opened.all().getFirst();
-                Ownership.requireOwner(stores.volume(), List.of(store));
-                Roster roster = Roster.read(stores.volume());
-                Stamps stamps = new Stamps(stores.volume(), store, host);
-                boolean complete = stamps.isLatestInStore();
-                if (!complete && !force) {
-                    requireNoBetterCopy(roster, known);
-                }
-                stamps.accept();
-                log.plain("what this host sees as " + known.shown() + " is the store now");
-                if (!complete) {
-                    log.plain("it lacks what was last written on "
-                            + roster.stamp(known.id()).host() + ". Run 'scoutfs archive verify --all"
-                            + " --repair', and keep any other copy of the"
-                            + " store until that finds nothing missing");
-                }
-                roster.agents().stream()
-                        .filter(agent -> complete && agent.has(known.id(), StoreView.Access.CLONE))
-                        .forEach(agent -> log.problem("nothing is released or deleted while the agent " + agent.shown()
-                                + " sees another copy: mount the store there, or stop that agent and"
-                                + " repeat this command"));
-            }
+    void run(VolumeStores stores, Host host, AgentLog log) throws FsException, IOException {
+        KnownStore known = stores.find(name);
+        if (!known.state().isUsable()) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "the store " + known.shown() + " is " + known.state().word(),
+                    new Advice(known.takeBackAdvice()));
         }
-        return 0;
+        try (StoreSet opened =
+                stores.open(new ArchiveSettings(List.of(known), Map.of(), 0)).requireAll()) {
+            ArchiveStore store = opened.all().getFirst();
+            Ownership.requireOwner(stores.volume(), List.of(store));
+            Roster roster = Roster.read(stores.volume());
+            Stamps stamps = new Stamps(stores.volume(), store, host);
+            boolean complete = stamps.isLatestInStore();
+            if (!complete && !force) {
+                requireNoBetterCopy(roster, known);
+            }
+            stamps.accept();
+            log.plain("what this host sees as " + known.shown() + " is the store now");
+            if (!complete) {
+                log.plain("it lacks what was last written on "
+                        + roster.stamp(known.id()).host() + ". Run 'scoutfs archive verify --all"
+                        + " --repair', and keep any other copy of the"
+                        + " store until that finds nothing missing");
+            }
+            roster.agents().stream()
+                    .filter(agent -> complete && agent.has(known.id(), StoreView.Access.CLONE))
+                    .forEach(agent -> log.problem("nothing is released or deleted while the agent " + agent.shown()
+                            + " sees another copy: mount the store there, or stop that agent and"
+                            + " repeat this command"));
+        }
     }
 
     private static void requireNoBetterCopy(Roster roster, KnownStore known) throws FsException {

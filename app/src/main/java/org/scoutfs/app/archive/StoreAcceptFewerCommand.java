@@ -1,16 +1,12 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.common.command.CommandWithHelp;
-import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code scoutfs archive store accept-fewer}: ends the warning that files get fewer copies than before. */
 @Command(
@@ -22,23 +18,15 @@ import picocli.CommandLine.Mixin;
                     + " store raises it again."
         },
         footer = {"", "Example:", "  scoutfs archive store accept-fewer -p /mnt/volume"})
-final class StoreAcceptFewerCommand extends CommandWithHelp implements Callable<Integer> {
+final class StoreAcceptFewerCommand extends VolumeStoresCommand {
     static final String HINT =
             "'scoutfs status' warns until you add a store, or run 'scoutfs archive store accept-fewer'";
 
-    @Mixin
-    private VolumePath mount = new VolumePath();
-
     @Override
-    public Integer call() throws FsException, IOException {
-        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
-        try (Host host = Host.system();
-                VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
-            boolean fewer = stores.settings().hasFewerStores();
-            ArchiveSettings settings = fewer ? stores.change(ArchiveSettings::withFewerAccepted) : stores.settings();
-            log.plain("the volume has " + Counted.of(settings.activeStores(), "active store")
-                    + (fewer ? ", and that is accepted" : "; there is nothing to accept"));
-        }
-        return 0;
+    void run(VolumeStores stores, Host host, AgentLog log) throws FsException, IOException {
+        boolean fewer = stores.settings().hasFewerStores();
+        ArchiveSettings settings = fewer ? stores.change(ArchiveSettings::withFewerAccepted) : stores.settings();
+        log.plain("the volume has " + Counted.of(settings.activeStores(), "active store")
+                + (fewer ? ", and that is accepted" : "; there is nothing to accept"));
     }
 }

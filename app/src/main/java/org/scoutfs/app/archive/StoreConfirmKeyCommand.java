@@ -3,21 +3,17 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.scoutfs.archive.age.AgeKey;
 import org.scoutfs.archive.age.Keyring;
 import org.scoutfs.archive.pool.KnownKey;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.common.command.Advice;
-import org.scoutfs.common.command.CommandWithHelp;
-import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code scoutfs archive store confirm-key}: checks a second copy of a store's key, which allows releases. */
@@ -35,10 +31,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs archive store confirm-key -p /mnt/volume far /media/stick/far.key",
             "  ssh vault cat far.key | scoutfs archive store confirm-key -p /mnt/volume far -"
         })
-final class StoreConfirmKeyCommand extends CommandWithHelp implements Callable<Integer> {
-    @Mixin
-    private VolumePath mount = new VolumePath();
-
+final class StoreConfirmKeyCommand extends VolumeStoresCommand {
     @Parameters(index = "0", paramLabel = "STORE", description = "The name of the store, or its directory or bucket.")
     private String name = "";
 
@@ -51,31 +44,26 @@ final class StoreConfirmKeyCommand extends CommandWithHelp implements Callable<I
     private String file = "";
 
     @Override
-    public Integer call() throws FsException, IOException {
+    void run(VolumeStores stores, Host host, AgentLog log) throws FsException, IOException {
         Path copy = NameText.path(file.equals("-") ? "/dev/stdin" : file);
-        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
-        try (Host host = Host.system();
-                VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
-            KnownStore store = stores.find(name);
-            String wanted = store.key().publicKey();
-            if (wanted.isEmpty()) {
-                throw new FsException(
-                        Errno.EINVAL,
-                        "the volume knows no key of the store " + store.shown(),
-                        new Advice("only a store from 'scoutfs archive store add --key' has one"));
-            }
-            if (Keyring.read(copy).stream().map(AgeKey::publicKey).noneMatch(wanted::equals)) {
-                throw new FsException(
-                        Errno.EINVAL,
-                        "that is not the key of the store " + store.shown(),
-                        new Advice("its public key is " + wanted));
-            }
-            KeyFiles.requireApart(copy, NameText.path(mount.get()), store);
-            stores.change(present -> present.with(
-                    Objects.requireNonNull(present.store(store.id())).withKey(new KnownKey(wanted, true))));
-            log.plain("that is the key of the store " + store.name()
-                    + ", so files can be released; keep the copy away from the hosts");
+        KnownStore store = stores.find(name);
+        String wanted = store.key().publicKey();
+        if (wanted.isEmpty()) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "the volume knows no key of the store " + store.shown(),
+                    new Advice("only a store from 'scoutfs archive store add --key' has one"));
         }
-        return 0;
+        if (Keyring.read(copy).stream().map(AgeKey::publicKey).noneMatch(wanted::equals)) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "that is not the key of the store " + store.shown(),
+                    new Advice("its public key is " + wanted));
+        }
+        KeyFiles.requireApart(copy, NameText.path(mount.get()), store);
+        stores.change(present ->
+                present.with(Objects.requireNonNull(present.store(store.id())).withKey(new KnownKey(wanted, true))));
+        log.plain("that is the key of the store " + store.name()
+                + ", so files can be released; keep the copy away from the hosts");
     }
 }

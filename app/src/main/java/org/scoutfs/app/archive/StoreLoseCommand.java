@@ -17,8 +17,6 @@ import org.scoutfs.archive.roster.StoreView;
 import org.scoutfs.archive.rules.RuleStores;
 import org.scoutfs.archive.upkeep.LostVersions;
 import org.scoutfs.common.command.Advice;
-import org.scoutfs.common.command.CommandWithHelp;
-import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.common.system.TimedCalls;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
@@ -27,7 +25,6 @@ import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,12 +41,9 @@ import picocli.CommandLine.Parameters;
                     + " of another host still reaches the store."
         },
         footer = {"", "Example:", "  scoutfs archive store lose -p /mnt/volume cold"})
-final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer> {
+final class StoreLoseCommand extends VolumeStoresCommand {
     /** How long the store has to answer. The retries for a server that refuses connections take up to half of this. */
     private static final long ANSWER_MS = 45_000;
-
-    @Mixin
-    private VolumePath mount = new VolumePath();
 
     @Parameters(paramLabel = "STORE", description = "The name of the store, or its directory or bucket.")
     private String name = "";
@@ -62,51 +56,45 @@ final class StoreLoseCommand extends CommandWithHelp implements Callable<Integer
     private boolean force;
 
     @Override
-    public Integer call() throws FsException, IOException, InterruptedException {
-        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
-        try (Host host = Host.system();
-                VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
-            KnownStore known = stores.find(name);
-            if (!force) {
-                stores.requireNotNeededAgain(known);
-            }
-            if (known.state() == KnownStore.State.RETIRED && !stores.settings().isNeededAgain(known)) {
-                log.plain("the store " + known.shown() + " is retired, and no file needs it");
-                return 0;
-            }
-            if (!force && known.state().isUsable()) {
-                requireGone(known, () -> whyMissing(stores, known), ANSWER_MS);
-            }
-            // The agents drop their views of the store as soon as it is lost.
-            String warning = stillReached(
-                    Roster.read(stores.volume()), known, stores.volume().ident());
-            long now = host.clock().wallTime().seconds();
-            ArchiveSettings settings = stores.change(present -> withLost(present, known, now));
-            log.plain("the store " + known.shown() + " is lost, and its copies no longer count");
-            RuleStores.read(stores.volume(), settings).gaps().forEach(gap -> log.problem(gap.text()));
-            if (!warning.isEmpty()) {
-                log.problem(warning);
-            }
-            settings.stores().stream()
-                    .filter(settings::isNeededAgain)
-                    .forEach(retired ->
-                            log.problem(VolumeStores.neededAgain(retired) + ": " + retired.takeBackAdvice()));
-            int left = settings.activeStores();
-            log.plain(
-                    left == 0
-                            ? "the volume has no store now: add one with 'scoutfs archive store add'. Until then,"
-                                    + " programs wait for released files"
-                            : "the volume has " + Counted.of(left, "active store")
-                                    + "; a store that you add gets a copy of each file");
-            if (settings.hasFewerStores()) {
-                log.plain(StoreAcceptFewerCommand.HINT);
-            }
-            log.plain("the agent searches for files that only this store had: see 'scoutfs archive store list'");
-            if (left > 0) {
-                reportLostVersions(stores, known, log);
-            }
+    void run(VolumeStores stores, Host host, AgentLog log) throws FsException, IOException, InterruptedException {
+        KnownStore known = stores.find(name);
+        if (!force) {
+            stores.requireNotNeededAgain(known);
         }
-        return 0;
+        if (known.state() == KnownStore.State.RETIRED && !stores.settings().isNeededAgain(known)) {
+            log.plain("the store " + known.shown() + " is retired, and no file needs it");
+            return;
+        }
+        if (!force && known.state().isUsable()) {
+            requireGone(known, () -> whyMissing(stores, known), ANSWER_MS);
+        }
+        // The agents drop their views of the store as soon as it is lost.
+        String warning = stillReached(
+                Roster.read(stores.volume()), known, stores.volume().ident());
+        long now = host.clock().wallTime().seconds();
+        ArchiveSettings settings = stores.change(present -> withLost(present, known, now));
+        log.plain("the store " + known.shown() + " is lost, and its copies no longer count");
+        RuleStores.read(stores.volume(), settings).gaps().forEach(gap -> log.problem(gap.text()));
+        if (!warning.isEmpty()) {
+            log.problem(warning);
+        }
+        settings.stores().stream()
+                .filter(settings::isNeededAgain)
+                .forEach(retired -> log.problem(VolumeStores.neededAgain(retired) + ": " + retired.takeBackAdvice()));
+        int left = settings.activeStores();
+        log.plain(
+                left == 0
+                        ? "the volume has no store now: add one with 'scoutfs archive store add'. Until then,"
+                                + " programs wait for released files"
+                        : "the volume has " + Counted.of(left, "active store")
+                                + "; a store that you add gets a copy of each file");
+        if (settings.hasFewerStores()) {
+            log.plain(StoreAcceptFewerCommand.HINT);
+        }
+        log.plain("the agent searches for files that only this store had: see 'scoutfs archive store list'");
+        if (left > 0) {
+            reportLostVersions(stores, known, log);
+        }
     }
 
     /**

@@ -3,7 +3,6 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
@@ -17,8 +16,6 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.upkeep.Retirement;
 import org.scoutfs.common.command.Advice;
-import org.scoutfs.common.command.CommandWithHelp;
-import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
@@ -49,10 +46,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs archive store add -p /mnt/volume new /mnt/new",
             "  scoutfs archive store retire -p /mnt/volume cold"
         })
-final class StoreRetireCommand extends CommandWithHelp implements Callable<Integer> {
-    @Mixin
-    private VolumePath mount = new VolumePath();
-
+final class StoreRetireCommand extends VolumeStoresCommand {
     @Parameters(paramLabel = "STORE", description = "The name of the store to retire, or its directory or bucket.")
     private String name = "";
 
@@ -66,52 +60,46 @@ final class StoreRetireCommand extends CommandWithHelp implements Callable<Integ
     private UnencryptedOption unencrypted = new UnencryptedOption();
 
     @Override
-    public Integer call() throws FsException, IOException, InterruptedException {
-        AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
-        try (Host host = Host.system();
-                VolumeStores stores = new VolumeStores(mount.get(), host, log)) {
-            KnownStore known = stores.find(name);
-            stores.requireNotNeededAgain(known);
-            // The store is treated as retiring here, so that it is opened even if it was lost.
-            ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
-            try (StoreSet opened = stores.open(settings)) {
-                if (known.state() == KnownStore.State.RETIRED) {
-                    // The volume's ownership of the store is ended again, because the previous run may have been
-                    // interrupted before that step.
-                    ArchiveStore retired = opened.store(known.id());
-                    if (retired != null) {
-                        Handover.takeFromVolume(stores.volume(), retired);
-                    }
-                    log.plain(retiredMessage(known));
-                    return 0;
-                }
-                ArchiveStore store = require(opened, known);
-                ArchiveStore heir = chooseHeir(stores, opened, known);
-                unencrypted.checkHeir(opened, store, heir);
-                requireChosen(RuleStores.read(stores.volume(), stores.settings()), known, opened, heir, host);
-                Retirement.Result result =
-                        new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
-                log.plain(
-                        "copied " + Counted.of(result.copies(), "object") + ", " + ByteSizes.humanSpaced(result.bytes())
-                                + "; the past has " + Counted.of(result.states(), "state"));
-                if (result.failed() > 0) {
-                    throw new FsException(
-                            Errno.EIO,
-                            "the store " + known.shown() + " is not retired, since "
-                                    + Counted.of(result.failed(), "copy or state is", "copies or states are")
-                                    + " damaged",
-                            new Advice("run 'scoutfs archive verify --all --repair' and repeat this. Lost states are"
-                                    + " given up with 'scoutfs archive prune --discard-lost-states', and all that"
-                                    + " is damaged with 'scoutfs archive store lose --force "
-                                    + known.name() + "'"));
+    void run(VolumeStores stores, Host host, AgentLog log) throws FsException, IOException, InterruptedException {
+        KnownStore known = stores.find(name);
+        stores.requireNotNeededAgain(known);
+        // The store is treated as retiring here, so that it is opened even if it was lost.
+        ArchiveSettings settings = stores.settings().with(known.withState(KnownStore.State.RETIRING, 0));
+        try (StoreSet opened = stores.open(settings)) {
+            if (known.state() == KnownStore.State.RETIRED) {
+                // The volume's ownership of the store is ended again, because the previous run may have been
+                // interrupted before that step.
+                ArchiveStore retired = opened.store(known.id());
+                if (retired != null) {
+                    Handover.takeFromVolume(stores.volume(), retired);
                 }
                 log.plain(retiredMessage(known));
-                if (ArchiveSettings.read(stores.volume()).hasFewerStores()) {
-                    log.plain(StoreAcceptFewerCommand.HINT);
-                }
+                return;
+            }
+            ArchiveStore store = require(opened, known);
+            ArchiveStore heir = chooseHeir(stores, opened, known);
+            unencrypted.checkHeir(opened, store, heir);
+            requireChosen(RuleStores.read(stores.volume(), stores.settings()), known, opened, heir, host);
+            Retirement.Result result =
+                    new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
+            log.plain("copied " + Counted.of(result.copies(), "object") + ", " + ByteSizes.humanSpaced(result.bytes())
+                    + "; the past has " + Counted.of(result.states(), "state"));
+            if (result.failed() > 0) {
+                throw new FsException(
+                        Errno.EIO,
+                        "the store " + known.shown() + " is not retired, since "
+                                + Counted.of(result.failed(), "copy or state is", "copies or states are")
+                                + " damaged",
+                        new Advice("run 'scoutfs archive verify --all --repair' and repeat this. Lost states are"
+                                + " given up with 'scoutfs archive prune --discard-lost-states', and all that"
+                                + " is damaged with 'scoutfs archive store lose --force "
+                                + known.name() + "'"));
+            }
+            log.plain(retiredMessage(known));
+            if (ArchiveSettings.read(stores.volume()).hasFewerStores()) {
+                log.plain(StoreAcceptFewerCommand.HINT);
             }
         }
-        return 0;
     }
 
     /** Throws if the default heir would get the files of a rule that may have been written to keep them out of it. */

@@ -18,14 +18,12 @@ import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.LackingCopies;
 import org.scoutfs.archive.upkeep.Verification;
-import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.output.Output;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
-import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -138,7 +136,7 @@ public final class VerifyCommand extends FilesCommand {
     boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException {
         boolean complete = context.stores().missing().isEmpty();
         if (report) {
-            report(context.volume(), context.stores().all(), context.stores().host());
+            report(context);
             return complete;
         }
         for (ArchiveStore store : isForAll() ? context.stores().all() : List.<ArchiveStore>of()) {
@@ -151,17 +149,16 @@ public final class VerifyCommand extends FilesCommand {
         return sound && complete;
     }
 
-    private void report(Volume volume, List<ArchiveStore> stores, Host host)
-            throws FsException, IOException, InterruptedException {
+    private void report(ArchiveContext context) throws FsException, IOException, InterruptedException {
         List<VerifyReport> reports = new ArrayList<>();
-        for (ArchiveStore store : stores) {
-            reports.add(new VerifyReport(volume, store, json));
+        for (ArchiveStore store : context.stores().all()) {
+            reports.add(new VerifyReport(context.volume(), store, json));
         }
         Output out = Output.of(commandLine().getOut(), json);
         try {
             for (VerifyReport one : hasFiles() ? List.<VerifyReport>of() : reports) {
                 out.decoration(one == reports.getFirst() ? "" : "\n");
-                out.row(one.ofStore(host.clock()));
+                out.row(one.ofStore(context.clock()));
             }
             forEachFile((file, ino) -> {
                 for (VerifyReport one : reports) {

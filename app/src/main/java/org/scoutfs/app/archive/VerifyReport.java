@@ -5,9 +5,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.OfflineContents;
 import org.scoutfs.archive.report.AgentTroubles;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress;
@@ -19,7 +20,7 @@ import org.scoutfs.archive.tape.cartridges.UnreadCartridges;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.status.TapeCopy;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
@@ -136,23 +137,12 @@ final class VerifyReport {
 
     /** Returns a file's record for the store; null if the file is gone, or the store lacks its current contents. */
     private @Nullable ArchiveRecord record(long ino) throws FsException {
-        try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
-            ArchiveRecord record = ArchiveRecord.of(ino, file, store);
-            VolumeFile.State state = file.state();
-            return record != null
-                            && (record.covers(state)
-                                    || state.offline() > 0
-                                            && record.version()
-                                                    == OfflineContents.of(ino, file, state, List.of(store))
-                                                            .version())
-                    ? record
-                    : null;
-        } catch (FsException e) {
-            if (Volume.isGone(e)) {
-                return null;
-            }
-            throw e;
-        }
+        return volume.indexes().facts(List.of(ino), false, VolumeIndexes.Failed.THROW).stream()
+                .map(FileStatus::seenByUser)
+                .flatMap(file -> Stream.concat(Stream.ofNullable(file.current(store)), file.offlineCopies().stream()))
+                .filter(record -> record.store() == store.id())
+                .findFirst()
+                .orElse(null);
     }
 
     private void time(NamedValues values, String name, long seconds) {

@@ -1,0 +1,24 @@
+package org.scoutfs.app.archive;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.scoutfs.app.usercommands.RequestOptions;
+import org.scoutfs.error.FsException;
+import picocli.CommandLine.Mixin;
+
+/** Base class for commands whose work any user can ask of the agent, and root can also do with the stores. */
+abstract class RequestableCommand extends FilesCommand {
+    @Mixin
+    RequestOptions requests = new RequestOptions();
+
+    @Override
+    void checkOptions() {
+        requests.requireNone(commandLine());
+    }
+
+    @Override
+    List<Path> withListed(List<Path> arguments) throws FsException, IOException {
+        return requests.withListed(arguments);
+    }
+}

@@ -121,7 +121,7 @@ class RestoreIT {
                     ObjectStorage.Held _ = opened.tryLock()) {
                 assertThat(agent(mount, store).run(SECONDS, "adopt").exitCode()).isEqualTo(1);
             }
-            assertThat(succeed("adopt", target)).contains("copy them before you prune", "--at @");
+            assertThat(succeed("adopt", target)).contains("copy them within keep-past", "--at @");
             Files.writeString(mount.resolve("later"), "later");
             scoutfs("archive", "run", "-p", mount.toString(), "--once");
             succeed("stage", target, mount + "/file");

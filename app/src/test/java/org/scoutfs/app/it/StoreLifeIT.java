@@ -286,6 +286,8 @@ class StoreLifeIT {
         assertThat(restorePath("deleted")).hasContent("deleted");
         succeed("settings", "--keep-past", "0", "--force");
         succeed("prune");
+        succeed("ls", "--at", earlier, "/deleted");
+        succeed("prune", "--now");
         assertThat(run("ls", "--at", earlier, "/deleted").exitCode()).isOne();
     }
 

@@ -143,7 +143,7 @@ final class ReadRound {
             }
             // Copies that wait for a restore are read at the end. Until then, the saved cursor stays before them.
             if (budget != null && !scan.isWaiting() && limit.allows(false)) {
-                save();
+                save(saved.run());
             }
             return count == batch.size();
         });
@@ -164,7 +164,12 @@ final class ReadRound {
         return fits;
     }
 
+    /** Notes that this run has ended. */
     void save() throws IOException {
+        save(findings.counts());
+    }
+
+    private void save(VerifyState.@Nullable Round ended) throws IOException {
         if (!isSaved) {
             return;
         }
@@ -174,12 +179,12 @@ final class ReadRound {
         long bytes = hasPast ? allBytes : Math.max(allBytes, saved.pace().allBytes());
         new VerifyState(
                         saved.firstSeconds(),
-                        findings.counts(),
+                        ended,
                         pastSeconds,
                         isComplete ? null : reached,
                         cursor,
                         isComplete ? reached : saved.complete(),
-                        budget == null
+                        budget == null || budget.maxAgeSeconds() < 0
                                 ? saved.pace()
                                 : new VerifyState.Pace(budget.bytes(), budget.maxAgeSeconds(), bytes))
                 .write(store.storage());

@@ -53,7 +53,7 @@ public final class Verification {
 
     /**
      * @param everySeconds the least time between the starts of two rounds
-     * @param maxAgeSeconds see {@link VerifyState.Pace}
+     * @param maxAgeSeconds see {@link VerifyState.Pace}; negative for a single run, which leaves the pace as it is
      */
     public record Budget(long bytes, long everySeconds, long maxAgeSeconds) {
         /** Returns the budget of the settings. A bucket has to be read within an age only if its budget was chosen. */

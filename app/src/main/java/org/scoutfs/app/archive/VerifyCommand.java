@@ -8,7 +8,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
@@ -82,7 +81,7 @@ public final class VerifyCommand extends FilesCommand {
             names = "--max-age",
             paramLabel = "TIME",
             converter = Seconds.class,
-            description = "With --budget, replace the setting verify-max-age until the next such run.")
+            description = "With --budget, make the status go by this budget and age until an agent verifies again.")
     private @Nullable Long maxAge;
 
     @Option(
@@ -170,15 +169,6 @@ public final class VerifyCommand extends FilesCommand {
         }
     }
 
-    private Verification.Options options(ArchiveSettings settings, ArchiveStore store) {
-        if (budget == null) {
-            return new Verification.Options(repair, true, null);
-        }
-        long age = maxAge == null ? Verification.Budget.of(settings, store).maxAgeSeconds() : maxAge;
-        return new Verification.Options(
-                repair, restoreCold, new Verification.Budget(budget, every == null ? 0 : every, age));
-    }
-
     private boolean verify(ArchiveContext context) throws FsException, IOException, InterruptedException {
         List<ArchiveStore> stores = context.stores().all();
         AgentLog log = context.log();
@@ -188,7 +178,10 @@ public final class VerifyCommand extends FilesCommand {
         InodeSet named = new InodeSet();
         forEachFile((_, ino) -> named.add(ino));
         Map<ArchiveStore, Verification.Options> options = new LinkedHashMap<>();
-        stores.forEach(store -> options.put(store, options(context.stores().settings(), store)));
+        Verification.Budget limit = budget == null
+                ? null
+                : new Verification.Budget(budget, every == null ? 0 : every, maxAge == null ? -1 : maxAge);
+        stores.forEach(store -> options.put(store, new Verification.Options(repair, limit == null || restoreCold, limit)));
         List<Findings> results = new ArrayList<>();
         new Verification(context).run(options, isForAll() ? null : named, new Verification.Results() {
             @Override

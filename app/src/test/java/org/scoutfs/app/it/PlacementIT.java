@@ -86,8 +86,10 @@ class PlacementIT {
         succeed("run", "--once");
         assertThat(fail("store retire", "secret")).contains("is encrypted", "--insecure-unencrypted");
 
-        for (Path segment : files("secret/catalog/segments")) {
-            Files.delete(segment);
+        for (String store : List.of("secret", "plain")) {
+            for (Path segment : files(store + "/catalog/segments")) {
+                Files.delete(segment);
+            }
         }
         succeed("run", "--once");
         assertThat(fail("store retire", "secret", "--insecure-unencrypted"))

@@ -1,5 +1,6 @@
 package org.scoutfs.app.it;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -35,8 +38,6 @@ import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.upkeep.Schedule;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.host.Host;
 
 /**
@@ -128,7 +129,7 @@ class UpkeepIT {
 
     @Test
     void anAgentVerifiesRepairsAndPrunesByItself() throws Exception {
-        Files.writeString(keptCopy, Files.readString(keptCopy).replace("kept", "bent"));
+        Files.writeString(keptCopy, Files.readString(keptCopy, ISO_8859_1).replace("kept", "bent"), ISO_8859_1);
         passDays(16);
         assertThat(status()).contains("verification is overdue", "prune is overdue");
 
@@ -144,10 +145,9 @@ class UpkeepIT {
     /** The site may never have enabled the timer of prune, or have given it a longer time than keep-past. */
     @Test
     void theAgentsOfAnUpgradedVolumePruneOnlyAfterKeepPastWasSetAgain() throws Exception {
-        try (Volume mounted = new MountedVolume(root.toString());
-                VolumeFile top = mounted.open(Volume.ROOT, Volume.Access.READ)) {
-            String settings = Objects.requireNonNull(top.record(FileFacts.ARCHIVE_SETTINGS));
-            top.setRecord(FileFacts.ARCHIVE_SETTINGS, settings.replace("pruned-by agents\n", ""));
+        try (Host host = Host.system();
+                Volume mounted = new MountedVolume(root.toString())) {
+            ArchiveSettings.change(mounted, host.clock(), UpkeepIT::asOfEarlierRelease);
         }
         succeed("settings", "--settle", "1s");
         passDays(8);
@@ -184,6 +184,18 @@ class UpkeepIT {
         assertThat(drill("earlier", "--at", earlier)).contains("prune has given up the past in " + store);
     }
 
+    private static ArchiveSettings asOfEarlierRelease(ArchiveSettings settings) {
+        Map<String, String> lines = new HashMap<>(settings.unknown().lines());
+        lines.remove("pruned-by");
+        return new ArchiveSettings(
+                settings.stores(),
+                settings.values(),
+                settings.changedSeconds(),
+                settings.wantedStores(),
+                settings.minCopies(),
+                new ArchiveSettings.Unknown(lines, Map.of()));
+    }
+
     /** Restores the volume onto new images, and returns what the command has remarked. */
     private String drill(String directory, String... options) throws Exception {
         TestVolume images = TestVolume.existing(Files.createDirectory(dir.resolve(directory)));
@@ -192,7 +204,7 @@ class UpkeepIT {
         words.addAll(List.of(options));
         words.addAll(List.of(images.meta().toString(), images.data().toString()));
         InProcess.Result result = InProcess.run(words.toArray(String[]::new));
-        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).as(result.err()).contains("mount it");
         return result.err();
     }
 

@@ -181,7 +181,8 @@ public final class VerifyCommand extends FilesCommand {
         Verification.Budget limit = budget == null
                 ? null
                 : new Verification.Budget(budget, every == null ? 0 : every, maxAge == null ? -1 : maxAge);
-        stores.forEach(store -> options.put(store, new Verification.Options(repair, limit == null || restoreCold, limit)));
+        stores.forEach(
+                store -> options.put(store, new Verification.Options(repair, limit == null || restoreCold, limit)));
         List<Findings> results = new ArrayList<>();
         new Verification(context).run(options, isForAll() ? null : named, new Verification.Results() {
             @Override

@@ -363,7 +363,7 @@ public enum Alert {
             "verification is overdue",
             "the agents verify each day: see that one runs, read its log, or raise the budget with 'scoutfs archive"
                     + " settings'. 'scoutfs archive verify -p MOUNT --all' reads all copies at once",
-            "The store was never verified, no run has ended for a week, or copies are not read within the setting"
+            "No verification is on record, no run has ended for a week, or copies are not read within the setting"
                     + " verify-max-age. Cartridges are read by 'scoutfs tape verify'."),
     ARCHIVE_UNPRUNED(
             Severity.WARNING,

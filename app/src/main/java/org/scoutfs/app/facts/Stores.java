@@ -174,7 +174,7 @@ public final class Stores {
             ArchiveProgress progress = ask(target, (store, host) -> ArchiveProgress.of(store, host.clock()));
             // A store shows no damage until it is verified.
             return progress.verification() == null
-                    ? progress.with(ArchiveTrouble.UNVERIFIED, "this store was never verified")
+                    ? progress.with(ArchiveTrouble.UNVERIFIED, "no verification of this store is on record")
                     : progress;
         }
 

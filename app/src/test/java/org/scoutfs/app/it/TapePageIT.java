@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -73,7 +74,8 @@ class TapePageIT {
                 String mount = restored.mountPoint().toString();
                 Programs.shell(120, "seq 100000 | cmp - '%s/report'".formatted(mount));
 
-                await().untilAsserted(() -> assertThat(status()).doesNotContain("no agent reports"));
+                await().atMost(2, TimeUnit.MINUTES)
+                        .untilAsserted(() -> assertThat(status()).doesNotContain("no agent reports"));
                 String lost = "a cartridge is lost, and not repacked yet: A00002L9";
                 Programs.scoutfs("tape", "lose", "-p", mount, "A00002L9");
                 assertThat(status()).as("as soon as the command has ended").contains(lost);

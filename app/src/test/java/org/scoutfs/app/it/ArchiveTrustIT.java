@@ -114,6 +114,11 @@ class ArchiveTrustIT {
 
         agent.succeed(120, "run", "--once");
         assertThat(restore("/f7")).isEqualTo(new Programs.Result(0, "7\n"));
+        assertThat(agent.succeed(60, "status"))
+                .as("the damaged state is an earlier one now")
+                .contains("--discard-lost-states")
+                .doesNotContain("the latest state");
+        agent.succeed(120, "prune", "--discard-lost-states");
         assertThat(agent.succeed(60, "status")).doesNotContain("damaged");
     }
 

@@ -2,7 +2,6 @@ package org.scoutfs.archive.release;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,33 +61,17 @@ final class CheckResults {
      * Returns a helper that checks batches in the background, before their turn comes. This optimization keeps many
      * files in flight, and so releases them into a distant bucket eight times as fast ({@code bench/run far}).
      */
-    Ahead<CopyCheck> ahead(List<List<FileStatus>> batches) {
-        Map<List<FileStatus>, Long> bytes = new IdentityHashMap<>();
-        batches.forEach(batch -> bytes.put(batch, dryRun ? 0 : bytesAhead(batch)));
+    Ahead<CopyCheck> ahead(List<CopyCheck> checks) {
         return new Ahead<>(
                 stores.slowestLink(),
-                new ListAhead<>(
-                        batches,
-                        batch -> context.isStopped() ? 0 : bytes.getOrDefault(batch, 0L),
-                        batch -> of(batch, null).run()));
+                new ListAhead<>(checks, check -> dryRun || context.isStopped() ? 0 : check.bytes, CopyCheck::run));
     }
 
-    /**
-     * Returns how many bytes the check of a batch reads from each store. It counts as huge, and so waits for its turn,
-     * if a file is partly offline, or has a mark of damage that the check may remove.
-     */
-    private static long bytesAhead(List<FileStatus> batch) {
-        return batch.stream().anyMatch(file -> file.state().offline() > 0 || file.hasDamagedCopy())
-                ? Long.MAX_VALUE
-                : batch.stream().mapToLong(file -> file.state().size()).sum();
-    }
-
-    /** Returns the check of a batch whose turn has come. It waits for one that was started ahead. */
-    CopyCheck take(Ahead<CopyCheck> ahead, int index, List<FileStatus> batch) throws IOException {
+    /** Waits for the check whose turn has come, if it was started ahead. */
+    void await(Ahead<CopyCheck> ahead, int index) throws IOException {
         checking = true;
         try {
-            CopyCheck early = ahead.take(index);
-            return early == null ? of(batch, null) : early;
+            CopyCheck _ = ahead.take(index);
         } finally {
             checking = false;
         }

@@ -62,11 +62,18 @@ final class CopyCheck {
     /** The maximum number of parts that are examined ahead, to find a run of parts that have to be read. */
     private static final long RUN_PARTS = 128;
 
+    final List<FileStatus> batch;
+
+    /**
+     * How many bytes the check reads from each store. It counts as huge, and so waits for its turn, if a file is partly
+     * offline, or has a mark of damage that the check may remove.
+     */
+    final long bytes;
+
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
     private final Map<ArchiveStore, Inspected> last;
-    private final List<FileStatus> batch;
     private final @Nullable List<VolumeFile.Range> freed;
     private final Map<Copy, Finding> findings = new HashMap<>();
 
@@ -134,6 +141,9 @@ final class CopyCheck {
         this.last = last;
         this.batch = batch;
         this.freed = freed;
+        this.bytes = batch.stream().anyMatch(file -> file.state().offline() > 0 || file.hasDamagedCopy())
+                ? Long.MAX_VALUE
+                : batch.stream().mapToLong(file -> file.state().size()).sum();
     }
 
     /** Whether a file is checked together with others. */

@@ -302,17 +302,19 @@ public final class Releaser {
             throws FsException, IOException {
         List<FileStatus> checked = new ArrayList<>();
         long checkedBytes = 0;
-        try (Ahead<CopyCheck> ahead = checks.ahead(batches)) {
-            for (int i = 0; i < batches.size(); i++) {
-                List<FileStatus> batch = batches.get(i);
+        List<CopyCheck> all =
+                batches.stream().map(batch -> checks.of(batch, null)).toList();
+        try (Ahead<CopyCheck> ahead = checks.ahead(all)) {
+            for (int i = 0; i < all.size(); i++) {
+                CopyCheck check = all.get(i);
                 // Free the checked files first if the next check was not started ahead, because it may take hours.
                 if (!ahead.has(i) || checkedBytes >= (context.pressure().isUrgent() ? BATCH_BYTES : FREED_BYTES)) {
                     freeChecked(checked, results);
                     checked.clear();
                     checkedBytes = 0;
                 }
-                CopyCheck check = checks.take(ahead, i, batch);
-                for (FileStatus file : batch) {
+                checks.await(ahead, i);
+                for (FileStatus file : check.batch) {
                     Result unsafe =
                             isStopped() ? Result.kept(0) : guarded(file, () -> checks.check(file, check, named));
                     if (unsafe == null) {

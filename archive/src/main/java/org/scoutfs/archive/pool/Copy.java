@@ -4,4 +4,9 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 
 /** One copy of a file's contents: the store that has it, and its location there. */
-public record Copy(ArchiveStore store, CopyLocation location) {}
+public record Copy(ArchiveStore store, CopyLocation location) {
+    @Override
+    public int hashCode() {
+        return location.hashCode();
+    }
+}

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -240,10 +239,10 @@ public final class Neighbours {
                 byte[] answer = new byte[(int) bytes(request.getFirst(), request.getLast())];
                 store.storage().read(first.object(), first.offset(), ByteBuffer.wrap(answer));
                 for (CopyLocation now : request) {
-                    int end = (int) bytes(request.getFirst(), now);
-                    byte[] own =
-                            Arrays.copyOfRange(answer, end - (int) part(now).bytes(), end);
-                    verify(Objects.requireNonNull(named.get(now)), new Fetched(now.object(), ByteBuffer.wrap(own)));
+                    int at = (int) (part(now).offset() - first.offset());
+                    Fetched own = new Fetched(
+                            ByteBuffer.wrap(answer).slice(at, (int) part(now).bytes()));
+                    verify(Objects.requireNonNull(named.get(now)), own);
                 }
             }
         } catch (ColdObjectException e) {
@@ -264,8 +263,19 @@ public final class Neighbours {
         }
     }
 
-    /** The bytes of one copy. They are copied out of the answer, so that its gaps do not stay in memory. */
-    private record Fetched(String where, ByteBuffer bytes) implements ObjectBytes {
+    /** The bytes of one copy within an answer. Closing them lets go of the answer, which also has the gaps. */
+    private static final class Fetched implements ObjectBytes {
+        private ByteBuffer bytes;
+
+        Fetched(ByteBuffer bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public String where() {
+            return "in a pack";
+        }
+
         @Override
         public long size() {
             return bytes.limit();
@@ -281,6 +291,8 @@ public final class Neighbours {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            bytes = ByteBuffer.allocate(0);
+        }
     }
 }

@@ -18,6 +18,12 @@ public record CopyLocation(ObjectName name, @Nullable Part in) {
         return in == null ? name.toString() : name + " " + in;
     }
 
+    /** Uses only the digest, whose string keeps its hash, because a reader looks up each small copy several times. */
+    @Override
+    public int hashCode() {
+        return name.digest().hashCode();
+    }
+
     /** Parses what {@link #toString} has returned. */
     public static CopyLocation parse(String text) {
         String[] words = text.split(" ", -1);

@@ -33,6 +33,12 @@ public final class TestCatalogs {
                 catalog, base == null ? HISTORY : base.history(), base, changes, clock, first, removals);
     }
 
+    /** @param base null to begin with a complete state */
+    public static CatalogKeeper keeper(
+            Catalog catalog, HistoryId history, @Nullable CatalogState base, VolumeChanges changes, HostClock clock) {
+        return new CatalogKeeper(catalog, history, base, changes, clock, new FirstState(catalog, new InOneGo(changes)), new RemovalIndexer(catalog, _ -> Set.of(1L), clock));
+    }
+
     /** Publishes a state. Returns null if nothing has changed, or the volume could not be read as of one moment. */
     public static @Nullable CatalogState update(CatalogKeeper keeper) throws FsException, IOException {
         return keeper.read() == CatalogKeeper.Read.CHANGED ? keeper.publish() : null;
@@ -93,4 +99,6 @@ public final class TestCatalogs {
         @Override
         public void progress(long done, long all) {}
     }
+
+
 }

@@ -15,6 +15,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.HistoryId;
+import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
@@ -46,9 +47,8 @@ class StagedCatalogTest {
             f.archiveAndRelease();
             f.volume.sync();
             try (CommittedChanges changes = Objects.requireNonNull(f.volume.changes());
-                    CatalogKeeper keeper = new CatalogKeeper(catalog, changes, f.node.host.clock())) {
-                keeper.startIn(new HistoryId(1, 0), null);
-                assertThat(keeper.update()).isNotNull();
+                    CatalogKeeper keeper = TestCatalogs.keeper(catalog, changes, f.node.host.clock())) {
+                assertThat(TestCatalogs.update(keeper)).isNotNull();
                 steps.run(keeper, files);
             }
         });
@@ -80,7 +80,7 @@ class StagedCatalogTest {
 
             f.indexes().change(List.of(AttributeChange.remove(ino, name)), VolumeIndexes.Failed.THROW);
             f.volume.sync();
-            assertThat(inState(keeper.update(), ino).xattrs()).hasSize(before);
+            assertThat(inState(TestCatalogs.update(keeper), ino).xattrs()).hasSize(before);
         });
     }
 
@@ -98,7 +98,7 @@ class StagedCatalogTest {
                     0);
             f.volume.sync();
 
-            assertThat(inState(keeper.update(), files.getFirst()).item().version())
+            assertThat(inState(TestCatalogs.update(keeper), files.getFirst()).item().version())
                     .isNotEqualTo(before);
         });
     }
@@ -107,10 +107,9 @@ class StagedCatalogTest {
     void aCompleteStateHasAllFilesAgain() throws Exception {
         run((keeper, files) -> {
             stage(files);
-            keeper.startIn(new HistoryId(2, 0), null);
-
-            assertThat(inState(keeper.update(), files.getFirst()).item().onlineBlocks())
-                    .isOne();
+            try (CommittedChanges changes = Objects.requireNonNull(f.volume.changes());
+ CatalogKeeper anew = TestCatalogs.keeper(catalog, new HistoryId(2, 0), null, changes, f.node.host.clock())) {
+assertThat(inState(TestCatalogs.update(anew), files.getFirst()).item().onlineBlocks()).isOne(); }
         });
     }
 
@@ -128,7 +127,7 @@ class StagedCatalogTest {
 
             f.release(ino);
             f.volume.sync();
-            assertThat(inState(keeper.update(), ino).item().size()).isEqualTo(100);
+            assertThat(inState(TestCatalogs.update(keeper), ino).item().size()).isEqualTo(100);
         });
     }
 }

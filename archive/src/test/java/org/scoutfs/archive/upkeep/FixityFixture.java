@@ -28,6 +28,7 @@ import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogKeeper;
+import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -216,9 +217,8 @@ final class FixityFixture implements AutoCloseable {
         Catalog catalog = Catalog.of(packed, host);
         plain.raiseVersion();
         try (CommittedChanges changes = Objects.requireNonNull(volume.changes());
-                CatalogKeeper keeper = new CatalogKeeper(catalog, changes, clock)) {
-            keeper.startIn(mark.history(), mark.state());
-            mark.published(volume, packed.id(), Objects.requireNonNull(keeper.update(), "no new state"));
+                CatalogKeeper keeper = TestCatalogs.keeper(catalog, mark.history(), mark.state(), changes, clock)) {
+            mark.published(volume, packed.id(), Objects.requireNonNull(TestCatalogs.update(keeper), "no new state"));
         }
         new CatalogCopier(Catalog.of(plain, host)).catchUp(List.of(catalog), _ -> {});
     }

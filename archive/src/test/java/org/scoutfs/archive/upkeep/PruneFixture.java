@@ -22,6 +22,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
+import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.Setting;
@@ -191,7 +192,7 @@ final class PruneFixture {
 
     /** Publishes the latest moment again with fewer segments, if it has many. */
     void merge() throws Exception {
-        CatalogState merged = catalog.merge(Objects.requireNonNull(catalog.latest()));
+        CatalogState merged = TestCatalogs.merge(catalog, Objects.requireNonNull(catalog.latest()));
         Objects.requireNonNull(CatalogMark.read(volume)).published(volume, store.id(), merged);
     }
 

@@ -1,7 +1,7 @@
 /**
  * The archive: an agent copies the changed files of a volume into stores, releases their space, and stages them when
- * programs need them. The commands are in {@code org.scoutfs.app.archive}; docs/dev/archive-design.md has the
- * design, and docs/dev/archive-store.md the formats and races.
+ * programs need them. The commands are in {@code org.scoutfs.app.archive}; docs/dev/archive-design.md has the design,
+ * and docs/dev/archive-store.md the formats and races.
  *
  * <pre>
  * agent     the sessions and tasks of "archive run"
@@ -52,8 +52,9 @@
  *   <li>A copy counts only if its store is active or retiring, and it is not known to be damaged. A file needs a copy
  *       in each store of its rule, also in one that cannot be opened now. New changes are copied before the old files
  *       that a store lacks.
- *   <li>Prune removes nothing that a file or a kept state names, unless a store was told to give up its past. It deletes
- *       only what an earlier run has condemned, unless it is told not to wait. It moves contents, and changes no record.
+ *   <li>Prune removes nothing that a file or a kept state names, unless a store was told to give up its past. It
+ *       deletes only what an earlier run has condemned, unless it is told not to wait. It moves contents, and changes
+ *       no record.
  *   <li>The volume has one catalog. Each store gets all its states, and one store is enough for a restore.
  *   <li>Only contents are ever cold, and only staging, verifying, restoring and copying between stores order their
  *       restore.

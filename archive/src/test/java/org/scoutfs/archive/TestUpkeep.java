@@ -19,27 +19,31 @@ public final class TestUpkeep {
     private TestUpkeep() {}
 
     /** @param inos the files to verify; none for all files, the catalog and the past */
-    public static Findings verify(ArchiveContext context, ArchiveStore store, Verification.Options options, long... inos)
+    public static Findings verify(
+            ArchiveContext context, ArchiveStore store, Verification.Options options, long... inos)
             throws FsException, IOException, InterruptedException {
         InodeSet named = new InodeSet();
         Arrays.stream(inos).forEach(named::add);
         List<Findings> found = new ArrayList<>();
-        new Verification(context).run(Map.of(store, options), inos.length == 0 ? null : named, new Verification.Results() {
-            @Override
-            public void verified(ArchiveStore verified, Findings findings, boolean isRoundComplete) {
-                found.add(findings);
-            }
+        new Verification(context)
+                .run(Map.of(store, options), inos.length == 0 ? null : named, new Verification.Results() {
+                    @Override
+                    public void verified(ArchiveStore verified, Findings findings, boolean isRoundComplete) {
+                        found.add(findings);
+                    }
 
-            @Override
-            public void failed(ArchiveStore failed, IOException why) throws IOException {
-                throw why;
-            }
-        });
+                    @Override
+                    public void failed(ArchiveStore failed, IOException why) throws IOException {
+                        throw why;
+                    }
+                });
         return found.getFirst();
     }
 
-    public static Prune.Result prune(ArchiveContext context, ArchiveStore store, Prune.Options options) throws FsException, IOException {
-        return Objects.requireNonNull(new Prune(context, options).run(List.of(store)).get(store));
+    public static Prune.Result prune(ArchiveContext context, ArchiveStore store, Prune.Options options)
+            throws FsException, IOException {
+        return Objects.requireNonNull(
+                new Prune(context, options).run(List.of(store)).get(store));
     }
 
     /** Returns the options of {@code prune --now --min-age 0}. */

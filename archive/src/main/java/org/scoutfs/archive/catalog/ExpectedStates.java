@@ -24,7 +24,9 @@ import org.scoutfs.error.Counted;
 public final class ExpectedStates {
     public static final String STATES = "expected/states";
 
-    /** The lifecycle rules of buckets let the many versions of this note expire by the prefix {@code expected/latest}. */
+    /**
+     * The lifecycle rules of buckets let the many versions of this note expire by the prefix {@code expected/latest}.
+     */
     private static final String LAST = "expected/latest-state";
 
     public static final List<String> NOTES = List.of(STATES, LAST);

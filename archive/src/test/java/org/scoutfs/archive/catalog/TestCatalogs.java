@@ -36,7 +36,14 @@ public final class TestCatalogs {
     /** @param base null to begin with a complete state */
     public static CatalogKeeper keeper(
             Catalog catalog, HistoryId history, @Nullable CatalogState base, VolumeChanges changes, HostClock clock) {
-        return new CatalogKeeper(catalog, history, base, changes, clock, new FirstState(catalog, new InOneGo(changes)), new RemovalIndexer(catalog, _ -> Set.of(1L), clock));
+        return new CatalogKeeper(
+                catalog,
+                history,
+                base,
+                changes,
+                clock,
+                new FirstState(catalog, new InOneGo(changes)),
+                new RemovalIndexer(catalog, _ -> Set.of(1L), clock));
     }
 
     /** Publishes a state. Returns null if nothing has changed, or the volume could not be read as of one moment. */
@@ -99,6 +106,4 @@ public final class TestCatalogs {
         @Override
         public void progress(long done, long all) {}
     }
-
-
 }

@@ -46,7 +46,7 @@ public final class WrittenStates {
     private final Map<String, Node> names = new TreeMap<>();
     private final Map<String, Long> positions = new HashMap<>();
     private HistoryId history = new HistoryId(1, 0);
- private @Nullable CatalogState latest;
+    private @Nullable CatalogState latest;
     private long nextIno = 1000;
     private long nextPosition = 2;
     private long seq;
@@ -138,7 +138,7 @@ public final class WrittenStates {
     /** The next state is complete, and begins a new history in which numbers and positions come again. */
     public void goBack() throws IOException {
         history = new HistoryId(history.number() + 1, 0);
- latest = null;
+        latest = null;
         names.keySet().retainAll(List.of(""));
         nextIno = 1000;
         nextPosition = 2;

@@ -104,7 +104,7 @@ final class Calm {
         life.cluster.run(life.programs::sync);
         life.await(life.commands.runOnce(false));
         life.await(life.commands.prune(world.stores, Pruning.atOnce(0, 0), _ -> {}));
- world.stores.forEach(store -> store.storedBytes = 0);
+        world.stores.forEach(store -> store.storedBytes = 0);
     }
 
     /** Damages all copies of an online file, which a release then has to keep, and of an offline one, which is lost. */

@@ -88,7 +88,7 @@ final class Commands {
                         && e.getMessage().startsWith("files on tape are requested, and come when an agent");
                 boolean busy = message.startsWith("another prune works") && process.hasMetLock;
                 boolean raised = message.startsWith("keep-past was raised") && world.keepRaisedNanos >= start;
-                
+
                 boolean excused = raised || busy || releasedMeanwhile || damage || otherHistory || noAgent;
                 if (!process.isKilled() && !process.isFaultIn(message) && !excused) {
                     world.found(new AssertionError(name + " fails without a fault: " + message, e));
@@ -189,7 +189,10 @@ final class Commands {
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
         long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
-            Findings verifier = TestUpkeep.verify(context, context.stores().store(store.direct().id()), new Verification.Options(repair, false, null));
+            Findings verifier = TestUpkeep.verify(
+                    context,
+                    context.stores().store(store.direct().id()),
+                    new Verification.Options(repair, false, null));
             if (verifier.damaged() > 0) {
                 // A new store gets no copy of a file that was lost before.
                 boolean lacksSources = world.damaged && store.addedNanos != Long.MIN_VALUE;
@@ -211,7 +214,8 @@ final class Commands {
         });
     }
 
-    ProcessLife prune(List<SimulatedStore> stores, Pruning pruning, Consumer<Map<SimulatedStore, Prune.Result>> results) {
+    ProcessLife prune(
+            List<SimulatedStore> stores, Pruning pruning, Consumer<Map<SimulatedStore, Prune.Result>> results) {
         ProcessLife.Role role = pruning.dryRun() ? ProcessLife.Role.QUERY : ProcessLife.Role.PRUNE;
         return start("prune", role, world.stores, (process, context) -> {
             world.note(stores + " " + pruning);
@@ -224,8 +228,12 @@ final class Commands {
             }
             try {
                 Map<ArchiveStore, Prune.Result> all = new Prune(context, pruning.options())
-                        .run(stores.stream().map(store -> context.stores().store(store.direct().id())).toList());
-                stores.forEach(store -> done.put(store, all.get(context.stores().store(store.direct().id()))));
+                        .run(stores.stream()
+                                .map(store ->
+                                        context.stores().store(store.direct().id()))
+                                .toList());
+                stores.forEach(store -> done.put(
+                        store, all.get(context.stores().store(store.direct().id()))));
             } finally {
                 stores.forEach(store -> store.endDiscard(process));
                 keep(process, Pruning.LONG_SECONDS);
@@ -259,7 +267,10 @@ final class Commands {
     /** Sets {@code keep-past} as an administrator would have before a command. */
     private void keep(ProcessLife process, long seconds) throws FsException {
         process.requireAlive();
-        ArchiveSettings.change(process.machine.volume(), process.clock, Pruning.keep(seconds, process.clock.wallTime().seconds()));
+        ArchiveSettings.change(
+                process.machine.volume(),
+                process.clock,
+                Pruning.keep(seconds, process.clock.wallTime().seconds()));
         world.keepRaisedNanos = world.nanos.getAsLong();
     }
 
@@ -267,14 +278,17 @@ final class Commands {
     ProcessLife retire(SimulatedStore store, SimulatedStore heir) {
         return start("retire", ProcessLife.Role.RETIRE, world.stores, (process, context) -> {
             StoreSet stores = context.stores();
- keep(process, Pruning.LONG_SECONDS);
- Retirement.Result result = new Retirement(
+            keep(process, Pruning.LONG_SECONDS);
+            Retirement.Result result = new Retirement(
                             context,
                             stores.store(store.direct().id()),
                             stores.store(heir.direct().id()))
                     .run();
             world.require(
-                    result.failed() == 0 || store.everDamaged || world.hasDamagedState() || process.isFaultIn(process.said()),
+                    result.failed() == 0
+                            || store.everDamaged
+                            || world.hasDamagedState()
+                            || process.isFaultIn(process.said()),
                     "retire fails: %s",
                     process.said());
         });

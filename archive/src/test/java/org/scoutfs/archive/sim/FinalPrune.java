@@ -28,7 +28,7 @@ final class FinalPrune {
 
     private static final long DAY_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
- private FinalPrune() {}
+    private FinalPrune() {}
 
     static void run(World world, VolumeLife life) throws Exception {
         // States from a clock that was a little ahead hold those after them back until that time has come.
@@ -58,24 +58,46 @@ final class FinalPrune {
             bytes.put(store, bytes(contents(store)));
             states.put(store, store.catalog().allStates().size());
         }
-        life.await(life.commands.prune(world.stores, new Pruning(DAY_SECONDS, DAY_SECONDS, true, now, false), announced::putAll));
-        life.await(life.commands.prune(world.stores, new Pruning(DAY_SECONDS, DAY_SECONDS, false, now, false), done::putAll));
+        life.await(life.commands.prune(
+                world.stores, new Pruning(DAY_SECONDS, DAY_SECONDS, true, now, false), announced::putAll));
+        life.await(life.commands.prune(
+                world.stores, new Pruning(DAY_SECONDS, DAY_SECONDS, false, now, false), done::putAll));
         for (SimulatedStore store : world.stores) {
             Prune.Result would = announced.get(store);
             Prune.Result result = done.get(store);
             // a dry run reads no contents, so it cannot know that a pack is too damaged to be written anew
             boolean foundDamage = world.damaged && result.problems() > would.problems();
-            world.require(amounts(would).equals(amounts(result)) || foundDamage, "the dry run has announced %s, prune has done %s", would, result);
-            world.require(states.get(store) - store.catalog().allStates().size() == result.states(), "%s of %d states leaves %s", result, states.get(store), store.catalog().states());
-            world.require(bytes(contents(store)) <= bytes.get(store) || !now && result.moved() > 0, "prune has made %s larger", store);
+            world.require(
+                    amounts(would).equals(amounts(result)) || foundDamage,
+                    "the dry run has announced %s, prune has done %s",
+                    would,
+                    result);
+            world.require(
+                    states.get(store) - store.catalog().allStates().size() == result.states(),
+                    "%s of %d states leaves %s",
+                    result,
+                    states.get(store),
+                    store.catalog().states());
+            world.require(
+                    bytes(contents(store)) <= bytes.get(store) || !now && result.moved() > 0,
+                    "prune has made %s larger",
+                    store);
         }
         world.count(Event.DRY_RUN_COMPARED);
     }
 
     /** The time at which the condemned objects are due depends on the second of the run. */
     private static List<Long> amounts(Prune.Result result) {
-        return List.of(result.objects(), result.bytes(), result.states(), result.kept(), result.moved(), result.problems(),
-                result.condemned().states(), result.condemned().copies(), result.condemned().bytes());
+        return List.of(
+                result.objects(),
+                result.bytes(),
+                result.states(),
+                result.kept(),
+                result.moved(),
+                result.problems(),
+                result.condemned().states(),
+                result.condemned().copies(),
+                result.condemned().bytes());
     }
 
     /** The agents prune each week without any command. */
@@ -93,7 +115,10 @@ final class FinalPrune {
                     return state != null && state.activeSeconds() >= start;
                 });
                 if (week > 0) {
-                    calm.poll("an agent has pruned " + store, VolumeLife.PROGRESS_NANOS, () -> PruneState.read(store.plain()).triedSeconds() >= start);
+                    calm.poll(
+                            "an agent has pruned " + store,
+                            VolumeLife.PROGRESS_NANOS,
+                            () -> PruneState.read(store.plain()).triedSeconds() >= start);
                 }
             }
         }

@@ -26,5 +26,4 @@ public final class FormerDefects {
         }
         return volume.recordCopies(blind);
     }
-
 }

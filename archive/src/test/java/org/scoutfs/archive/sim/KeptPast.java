@@ -22,7 +22,8 @@ final class KeptPast {
     KeptPast(World world) throws FsException, IOException {
         this.world = world;
         for (SimulatedStore store : world.stores) {
-            for (ArchiveRecord record : records(store, state -> !store.hasGivenUp(state) && !world.prunedStates.contains(state))) {
+            for (ArchiveRecord record :
+                    records(store, state -> !store.hasGivenUp(state) && !world.prunedStates.contains(state))) {
                 if (record.store() == store.direct().id() && store.read(record) != null) {
                     versions.put(record, store);
                 }
@@ -31,12 +32,15 @@ final class KeptPast {
     }
 
     /** Returns the records of the sound states of a store. */
-    private static Set<ArchiveRecord> records(SimulatedStore store, Predicate<CatalogState> which) throws FsException, IOException {
+    private static Set<ArchiveRecord> records(SimulatedStore store, Predicate<CatalogState> which)
+            throws FsException, IOException {
         Set<ArchiveRecord> records = new LinkedHashSet<>();
         for (CatalogState state : store.catalog().states()) {
             if (which.test(state) && !store.wasDamaged(state)) {
-                for (SeenTree.Inode inode : SeenTree.of(store.catalog().lookup(state)).paths.values()) {
-                    records.addAll(ArchiveRecord.all(inode.ino(), inode.stored()).keySet());
+                for (SeenTree.Inode inode :
+                        SeenTree.of(store.catalog().lookup(state)).paths.values()) {
+                    records.addAll(
+                            ArchiveRecord.all(inode.ino(), inode.stored()).keySet());
                 }
             }
         }
@@ -52,28 +56,45 @@ final class KeptPast {
         for (Map.Entry<ArchiveRecord, SimulatedStore> version : versions.entrySet()) {
             ArchiveRecord record = version.getKey();
             SimulatedStore store = version.getValue();
-            world.require((named.contains(record.object()) || world.hasDamagedState()) && (store.read(record) != null || store.wasDamaged(record)),
-                    "%s has lost an archived version: %s", store, record.location());
+            world.require(
+                    (named.contains(record.object()) || world.hasDamagedState())
+                            && (store.read(record) != null || store.wasDamaged(record)),
+                    "%s has lost an archived version: %s",
+                    store,
+                    record.location());
         }
     }
 
-    /** The heir has the contents that a retired store has for each state, unless the state has a later version of that file. */
+    /**
+     * The heir has the contents that a retired store has for each state, unless the state has a later version of that
+     * file.
+     */
     static void requireInherited(World world, SimulatedStore retired) throws FsException, IOException {
         SimulatedStore heir = retired.heir;
         for (CatalogState state : heir.catalog().states()) {
-            if (heir.wasDamaged(state) || heir.hasGivenUp(state) || retired.hasGivenUp(state) || world.prunedStates.contains(state)) {
+            if (heir.wasDamaged(state)
+                    || heir.hasGivenUp(state)
+                    || retired.hasGivenUp(state)
+                    || world.prunedStates.contains(state)) {
                 continue;
             }
-            for (SeenTree.Inode inode : SeenTree.of(heir.catalog().lookup(state)).paths.values()) {
+            for (SeenTree.Inode inode :
+                    SeenTree.of(heir.catalog().lookup(state)).paths.values()) {
                 Map<ArchiveRecord, Boolean> all = ArchiveRecord.all(inode.ino(), inode.stored());
                 for (ArchiveRecord record : all.keySet()) {
                     boolean counts = record.store() == retired.direct().id()
-                            && all.entrySet().stream().noneMatch(other -> !other.getValue() && other.getKey().version() > record.version());
+                            && all.entrySet().stream()
+                                    .noneMatch(other ->
+                                            !other.getValue() && other.getKey().version() > record.version());
                     SparseBytes bytes = counts ? retired.read(record) : null;
                     if (bytes != null) {
                         ArchiveRecord copy = heir.inherited(record);
-                        world.require(copy != null && (bytes.equals(heir.read(copy)) || heir.wasDamaged(copy)),
-                                "%s has lost the inherited %s of %s", heir, record.location(), state);
+                        world.require(
+                                copy != null && (bytes.equals(heir.read(copy)) || heir.wasDamaged(copy)),
+                                "%s has lost the inherited %s of %s",
+                                heir,
+                                record.location(),
+                                state);
                         world.count(Event.INHERITED_COPY_CHECKED);
                     }
                 }

@@ -12,7 +12,6 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.tape.cartridges.TapeData;
 import org.scoutfs.archive.tape.cartridges.TapePiece;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fs.Inode;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.SourceFile;
@@ -53,7 +52,7 @@ final class LaterFilesCheck {
         }
         world.count(Event.LATER_FILES_RESTORED);
         StateObjects.delete(store.objects, List.of(latest));
- store.objects.delete(ExpectedStates.NOTES);
+        store.objects.delete(ExpectedStates.NOTES);
     }
 
     /**

@@ -444,7 +444,10 @@ final class ProcessLife {
                 world.require(
                         !wanted.find()
                                 || hasMetWrongControl
-                                || wanted.group(1) != null && world.stores.stream().anyMatch(store -> store.hasDamagedCopyOf(Long.parseLong(wanted.group(1)))),
+                                || wanted.group(1) != null
+                                        && world.stores.stream()
+                                                .anyMatch(store ->
+                                                        store.hasDamagedCopyOf(Long.parseLong(wanted.group(1)))),
                         "the gate disagrees: %s",
                         line);
                 if (line.contains("a new history begins")) {

@@ -27,6 +27,8 @@ record Pruning(long minAgeSeconds, long keepSeconds, boolean dryRun, boolean now
     }
 
     static ArchiveSettings.Change keep(long seconds, long nowSeconds) {
-        return settings -> settings.value(Setting.KEEP_PAST) == seconds ? settings : KeepPast.confirm(settings.with(Setting.KEEP_PAST, seconds), nowSeconds);
+        return settings -> settings.value(Setting.KEEP_PAST) == seconds
+                ? settings
+                : KeepPast.confirm(settings.with(Setting.KEEP_PAST, seconds), nowSeconds);
     }
 }

@@ -131,8 +131,15 @@ final class Restore {
                 assertThat(result.leftOut()).isZero();
                 ArchiveSettings.change(
                         volume, stores.clock(), present -> present.stores().isEmpty() ? stores.settings() : present);
-                HistoryId history = HistoryId.after(world.published.keySet().stream().map(CatalogState::history).max(Comparator.naturalOrder()).orElseThrow(), process.host());
-                List<Catalog> catalogs = stores.all().stream().map(store -> Catalog.of(store, process.host())).toList();
+                HistoryId history = HistoryId.after(
+                        world.published.keySet().stream()
+                                .map(CatalogState::history)
+                                .max(Comparator.naturalOrder())
+                                .orElseThrow(),
+                        process.host());
+                List<Catalog> catalogs = stores.all().stream()
+                        .map(store -> Catalog.of(store, process.host()))
+                        .toList();
                 for (ArchiveStore store : drill ? List.<ArchiveStore>of() : stores.all()) {
                     Handover.giveToRestored(process.host(), store, state, history, catalogs, life.fsid);
                 }
@@ -180,9 +187,8 @@ final class Restore {
         }
         RestorePlan plan = catalogs.use(at, (catalog, tried) -> RestorePlan.ofVolume(stores, catalog, tried));
         state = plan.state();
-        for (SimulatedStore store :
-                world.stores.reversed()) {
- source = store.catalog().has(state) && !store.wasDamaged(state) ? store : source;
+        for (SimulatedStore store : world.stores.reversed()) {
+            source = store.catalog().has(state) && !store.wasDamaged(state) ? store : source;
         }
         world.note("restore of " + state + " of " + source);
         if (!state.equals(source.catalog().latest())) {
@@ -206,7 +212,8 @@ final class Restore {
             if (other != null
                     && !ties
                     && !renewed
-                    && !world.misdated.contains(state) && !world.misdated.contains(other)) {
+                    && !world.misdated.contains(state)
+                    && !world.misdated.contains(other)) {
                 TreeHistory.Span moments = new StoredTree(world, store, other, List.of(store)).moments;
                 world.require(
                         chosen.moments.last() >= moments.first(),

@@ -158,7 +158,8 @@ sealed class SimulatedStore permits TapeStore {
     boolean hasUnfinishedPrune;
 
     /** The prune that is giving up the past of this store, or was killed at that. */
-    @Nullable ProcessLife discarding;
+    @Nullable
+    ProcessLife discarding;
 
     /** The states whose contents such a prune may have deleted. */
     private final Set<CatalogState> discarded = new HashSet<>();
@@ -299,7 +300,8 @@ sealed class SimulatedStore permits TapeStore {
         damagedSegments.remove(object);
         if (isContents(object) || object.startsWith(Table.FOLDER)) {
             copies.clear();
-        } else if (state != null && world.published.putIfAbsent(state, world.history.last()) == null
+        } else if (state != null
+                && world.published.putIfAbsent(state, world.history.last()) == null
                 && Math.abs(state.unixSeconds() - world.seconds()) > MAX_STATE_SECONDS) {
             world.misdated.add(state);
         }
@@ -323,7 +325,8 @@ sealed class SimulatedStore permits TapeStore {
         if (discarding != null && discarding.isEnded()) {
             endDiscard(discarding);
         }
-        return discarded.contains(state) || discarding != null && discardable(discarding).contains(state);
+        return discarded.contains(state)
+                || discarding != null && discardable(discarding).contains(state);
     }
 
     /** Objects of version 1 are written past the storage: they count as written when they are first seen. */
@@ -393,7 +396,9 @@ sealed class SimulatedStore permits TapeStore {
     /** Where a copy is now; null in a store of version 1, and if it is missing. */
     CopyLocation.@Nullable Part part(ArchiveRecord record) throws IOException {
         CopyLocation row = row(record);
-        CopyLocation.Part part = row != null && row.in() != null && objects.info(row.object()) != null ? row.in() : record.location().in();
+        CopyLocation.Part part = row != null && row.in() != null && objects.info(row.object()) != null
+                ? row.in()
+                : record.location().in();
         return part == null || objects.info(part.object()) == null ? null : part;
     }
 
@@ -403,7 +408,8 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     /** Returns the record by which this store has the contents of another one's record; null if it lacks them. */
-    @Nullable ArchiveRecord inherited(ArchiveRecord record) throws IOException {
+    @Nullable
+    ArchiveRecord inherited(ArchiveRecord record) throws IOException {
         CopyLocation row = row(record);
         return row == null ? null : record.copiedTo(direct, row, record.archivedSeconds());
     }
@@ -536,7 +542,7 @@ sealed class SimulatedStore permits TapeStore {
         String segment = world.any(segments(state));
         flip(segment, world.random.nextLong(objects.info(segment).bytes()));
         damagedSegments.add(segment);
- damagedObjects.add(segment);
+        damagedObjects.add(segment);
         noteDamage();
         world.count(Event.CATALOG_DAMAGED);
         world.note(name + " " + segment);

@@ -76,9 +76,8 @@ final class StoreChanges {
         world.retired.stream().filter(earlier -> earlier.heir == store).forEach(earlier -> earlier.heir = store.heir);
         world.retired.add(store);
         drop(store);
-        List<CatalogState> inherited =
-                new ArrayList<>(store.heir.catalog().allStates());
- inherited.addAll(world.prunedStates);
+        List<CatalogState> inherited = new ArrayList<>(store.heir.catalog().allStates());
+        inherited.addAll(world.prunedStates);
         world.require(inherited.containsAll(states), "the heir has %s of %s", inherited, states);
         StoredTree.checkAll(world, store.heir);
         world.count(Event.STORE_RETIRED);

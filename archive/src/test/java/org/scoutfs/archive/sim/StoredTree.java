@@ -75,7 +75,7 @@ final class StoredTree {
         world.require(store.promisedMoment == 0 || !states.isEmpty(), "%s has lost all states", store);
         for (CatalogState state : states) {
             if (!store.wasDamaged(state) && !store.hasGivenUp(state)) {
- StoredTree stored = new StoredTree(world, store, state, List.of(store));
+                StoredTree stored = new StoredTree(world, store, state, List.of(store));
                 stored.checkPlan(
                         store, RestorePlan.ofVolume(store.alone(ArchiveSettings.NONE), store.catalog(), state));
                 world.require(
@@ -108,11 +108,13 @@ final class StoredTree {
             }
         }
         all.forEach(copy -> names.add(copy.record.object()));
- ArchiveRecord.all(inode.ino(), inode.stored()).keySet().forEach(record -> names.add(record.object()));
+        ArchiveRecord.all(inode.ino(), inode.stored()).keySet().forEach(record -> names.add(record.object()));
         int gone = 0;
         for (Copy copy : all) {
             // A store may have pruned a state that another one still has, or have given up its past alone.
-            if ((copy.store != own && world.prunedStates.contains(state) || copy.store.hasGivenUp(state)) && !copy.store.wasDamaged(copy.record) && copy.store.read(copy.record) == null) {
+            if ((copy.store != own && world.prunedStates.contains(state) || copy.store.hasGivenUp(state))
+                    && !copy.store.wasDamaged(copy.record)
+                    && copy.store.read(copy.record) == null) {
                 copy.store.countAsDamaged(copy.record);
                 gone++;
             }
@@ -126,8 +128,10 @@ final class StoredTree {
     }
 
     private static void addInherited(SimulatedStore retired, SeenTree.Inode inode, List<Copy> all) throws IOException {
-        for (Map.Entry<ArchiveRecord, Boolean> record : ArchiveRecord.all(inode.ino(), inode.stored()).entrySet()) {
-            ArchiveRecord found = record.getKey().store() == retired.direct().id() ? retired.heir.inherited(record.getKey()) : null;
+        for (Map.Entry<ArchiveRecord, Boolean> record :
+                ArchiveRecord.all(inode.ino(), inode.stored()).entrySet()) {
+            ArchiveRecord found =
+                    record.getKey().store() == retired.direct().id() ? retired.heir.inherited(record.getKey()) : null;
             if (found != null) {
                 all.add(new Copy(retired.heir, found, record.getValue()));
             }
@@ -210,7 +214,8 @@ final class StoredTree {
             for (ContentsChoice.Copy chosen :
                     choice.outcome() == Outcome.EARLIER_FILE ? List.<ContentsChoice.Copy>of() : choice.copies()) {
                 Copy copy = new Copy(store, chosen.record(), chosen.interim());
-                world.require(names.contains(copy.record.object()), "a restore of %s guesses %s for %s", name, copy, node);
+                world.require(
+                        names.contains(copy.record.object()), "a restore of %s guesses %s for %s", name, copy, node);
                 world.require(
                         contents(node, moments.first(), copy) != null,
                         "a restore of %s gives %s contents that it never had: %s",

@@ -185,7 +185,8 @@ final class Turmoil {
             ProcessLife command = i == 1
                     ? life.commands.verify(store, world.oneIn(2), _ -> {})
                     : life.commands.prune(
-                            world.stores, Pruning.atOnce(0, world.oneIn(3) && !store.wrong.isState() ? 0 : Pruning.LONG_SECONDS),
+                            world.stores,
+                            Pruning.atOnce(0, world.oneIn(3) && !store.wrong.isState() ? 0 : Pruning.LONG_SECONDS),
                             _ -> {});
             life.finish(command);
         }
@@ -349,7 +350,12 @@ final class Turmoil {
         }
         long minAge = world.any(List.of(0L, 0L, 10L, DAY_SECONDS));
         boolean keeps = world.oneIn(4);
-        Pruning options = new Pruning(minAge, keeps ? Pruning.LONG_SECONDS : minAge, world.oneIn(5), !world.oneIn(4), !keeps && world.oneIn(4));
+        Pruning options = new Pruning(
+                minAge,
+                keeps ? Pruning.LONG_SECONDS : minAge,
+                world.oneIn(5),
+                !world.oneIn(4),
+                !keeps && world.oneIn(4));
         // as the manual says: a snapshot that is older than --min-age is of no use
         boolean outlasts = snapshot != null
                 && world.seconds() - snapshot.seconds + 3600 < minAge

@@ -92,7 +92,6 @@ final class World {
     /** The states that a prune has deleted from any store. */
     final Set<CatalogState> prunedStates = new HashSet<>();
 
-
     /** The budget of each process for transfers. It is small enough to run out, and sets the size of batches. */
     long memoryBytes = 32L << 20;
 
@@ -162,8 +161,8 @@ final class World {
     }
 
     boolean hasDamagedState() {
- return stores.stream().anyMatch(SimulatedStore::hasDamagedSegment);
- }
+        return stores.stream().anyMatch(SimulatedStore::hasDamagedSegment);
+    }
 
     void endStoreFaults() {
         stores.forEach(store -> store.fault = SimulatedStore.Fault.NONE);

@@ -98,7 +98,9 @@ class StagedCatalogTest {
                     0);
             f.volume.sync();
 
-            assertThat(inState(TestCatalogs.update(keeper), files.getFirst()).item().version())
+            assertThat(inState(TestCatalogs.update(keeper), files.getFirst())
+                            .item()
+                            .version())
                     .isNotEqualTo(before);
         });
     }
@@ -108,8 +110,13 @@ class StagedCatalogTest {
         run((keeper, files) -> {
             stage(files);
             try (CommittedChanges changes = Objects.requireNonNull(f.volume.changes());
- CatalogKeeper anew = TestCatalogs.keeper(catalog, new HistoryId(2, 0), null, changes, f.node.host.clock())) {
-assertThat(inState(TestCatalogs.update(anew), files.getFirst()).item().onlineBlocks()).isOne(); }
+                    CatalogKeeper anew =
+                            TestCatalogs.keeper(catalog, new HistoryId(2, 0), null, changes, f.node.host.clock())) {
+                assertThat(inState(TestCatalogs.update(anew), files.getFirst())
+                                .item()
+                                .onlineBlocks())
+                        .isOne();
+            }
         });
     }
 

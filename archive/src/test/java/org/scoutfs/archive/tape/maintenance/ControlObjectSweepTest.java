@@ -141,12 +141,16 @@ class ControlObjectSweepTest {
         });
     }
 
-    /** Prune may thin out a lost state by the other store's copy. It must not return then, since its segments are gone. */
+    /**
+     * Prune may thin out a lost state by the other store's copy. It must not return then, since its segments are gone.
+     */
     private static boolean isPruned(Path root, Path object) throws IOException {
         Path place = root.resolve(root.relativize(object).getName(0));
         CatalogState state = CatalogState.parse(place.relativize(object).toString());
         return state != null
-                && new ExpectedStates().add(ArchiveStore.open(place, 1).storage()).isDropped(state);
+                && new ExpectedStates()
+                        .add(ArchiveStore.open(place, 1).storage())
+                        .isDropped(state);
     }
 
     /** Prune also runs before the repair, which would hide most faults from it. */

@@ -48,7 +48,7 @@ public final class Rewind {
      * neighbours.
      */
     private static final Pattern OWN = Pattern.compile(
-            "store|README|recover\\.py|settings|history|position|verification|lock|prune-lock"
+            "store|README|recover\\.py|settings|history|position|verification(-state)?|lock|prune-lock"
                 + "|(objects|packs|tables|table|upkeep|moved|moves|catalog|expected|retired|damaged|verified|stamps|status|uses|reads|staged|tape|tmp)/.+");
 
     /** What happens to one object. */

@@ -9,7 +9,7 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.common.output.Amounts;
 
 /**
- * How far the verification of a store is: the object {@code upkeep/verify}. A damaged one counts as missing, which at
+ * How far the verification of a store is: the object {@code verification-state}. A damaged one counts as missing, which at
  * worst repeats a round. A round reads all copies once, first those of the present files. All times are Unix times.
  *
  * @param firstSeconds when the store was made, or first verified
@@ -28,7 +28,8 @@ public record VerifyState(
         String cursor,
         @Nullable Round complete,
         Pace pace) {
-    private static final String NAME = "upkeep/verify";
+    /** The lifecycle rule that the manual gives for buckets expires the old versions of this name. */
+    private static final String NAME = "verification-state";
 
     /** An agent verifies each day. */
     private static final long MAX_IDLE_SECONDS = TimeUnit.DAYS.toSeconds(7);

@@ -297,7 +297,7 @@ class MigrationTest {
             byte[] bytes = Files.readAllBytes(file);
             sums.put(
                     file,
-                    frozen.root().endsWith("sealed") || file.endsWith("upkeep/verify")
+                    frozen.root().endsWith("sealed") || file.endsWith("verification-state")
                             ? bytes.length
                             : Arrays.hashCode(bytes));
         }
@@ -308,7 +308,7 @@ class MigrationTest {
     private void touch(List<Path> files) throws IOException {
         for (Path file : files) {
             Files.setLastModifiedTime(
-                    file, Files.getLastModifiedTime(frozen.root().resolve("upkeep/verify")));
+                    file, Files.getLastModifiedTime(frozen.root().resolve("verification-state")));
         }
     }
 

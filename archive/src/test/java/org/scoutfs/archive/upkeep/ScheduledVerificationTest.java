@@ -135,7 +135,7 @@ class ScheduledVerificationTest {
 
             assertThat(run(ALL)).isTrue();
 
-            assertThat(f.storage.puts).filteredOn("upkeep/verify"::equals).hasSizeLessThanOrEqualTo(3);
+            assertThat(f.storage.puts).filteredOn("verification-state"::equals).hasSizeLessThanOrEqualTo(3);
             assertThat(lastRound().copies()).isEqualTo(4100);
         });
     }
@@ -330,10 +330,10 @@ class ScheduledVerificationTest {
         f.cluster.run(() -> {
             archived(4, SMALL);
             run(1);
-            String text = new String(f.packed.storage().get("upkeep/verify"), US_ASCII);
+            String text = new String(f.packed.storage().get("verification-state"), US_ASCII);
             f.packed
                     .storage()
-                    .put("upkeep/verify", text.replace("reading ", "reading x").getBytes(US_ASCII));
+                    .put("verification-state", text.replace("reading ", "reading x").getBytes(US_ASCII));
             run(ALL);
             assertThat(lastRun().copies()).isEqualTo(4);
         });

@@ -66,6 +66,7 @@ final class Join implements AutoCloseable {
     private boolean isWhole;
     private boolean isListed;
     private final Map<String, Optional<ObjectStorage.Info>> known = new HashMap<>();
+    private final Map<String, Optional<ObjectStorage.Info>> asked = new HashMap<>();
 
     /** Receives an object with contents. */
     @FunctionalInterface
@@ -137,6 +138,7 @@ final class Join implements AutoCloseable {
                 .toList()) {
             Duty duty = promise.of(want);
             CopyLocation at = duty == Duty.NONE ? null : locate(want);
+            at = at == null && isListed && isOwed(want, version) ? askFor(want) : at;
             CopyLocation hint = want.record().location();
             if (at != null && added.add(Map.entry(hint.name(), at))) {
                 held.add(new Row(want, at));
@@ -147,6 +149,26 @@ final class Join implements AutoCloseable {
                 missing.add(new Row(want, hint, what + " is missing or was cut short"));
             }
         }
+    }
+
+    /** Asks the store for a copy that its listing lacks, since a listing may be late. Returns null if it is missing. */
+    private @Nullable CopyLocation askFor(Want want) throws IOException {
+        CopyLocation row = row(want.record().object());
+        CopyLocation at = row == null && want.record().store() == store.id() ? want.record().location() : row;
+        if (at == null || Table.GIVEN_UP.equals(at.in()) || listed(at.object()) != null) {
+            return null;
+        }
+        if (!asked.containsKey(at.object())) {
+            if (asked.size() == MAX_KNOWN_OBJECTS) {
+                asked.clear();
+            }
+            asked.put(at.object(), Optional.ofNullable(store.storage().info(at.object())));
+        }
+        return Objects.requireNonNull(asked.get(at.object())).filter(object -> fits(at, object)).isPresent() ? at : null;
+    }
+
+    private static boolean fits(CopyLocation at, ObjectStorage.Info object) {
+        return !object.hasLength() || at.fits(object.bytes());
     }
 
     /** Lists some folders, unless all of the store was listed. */
@@ -228,7 +250,7 @@ final class Join implements AutoCloseable {
     private boolean isThere(CopyLocation at) throws IOException {
         ObjectStorage.Info object = isListed ? listed(at.object()) : null;
         return isListed
-                ? object != null && (!object.hasLength() || at.fits(object.bytes()))
+                ? object != null && fits(at, object)
                 : !Table.GIVEN_UP.equals(at.in());
     }
 

@@ -51,7 +51,10 @@ final class PackShrinker {
 
     private long groupBytes;
     private int groupCopies;
-    private boolean enabled;
+    private Scope scope;
+
+    /** Which packs are copied. None are if the store takes no new pack, or another prune may run. */
+    enum Scope { NO_PACKS, MOSTLY_DEAD, ALSO_SMALL }
 
     /**
      * @param staying the copies that stay, by the names under which they are wanted
@@ -65,18 +68,18 @@ final class PackShrinker {
         }
     }
 
-    PackShrinker(ArchiveContext context, ArchiveStore store, Sweep sweep, boolean enabled) {
+    PackShrinker(ArchiveContext context, ArchiveStore store, Sweep sweep, Scope scope) {
         this.context = context;
         this.store = store;
         this.sweep = sweep;
-        this.enabled = enabled;
+        this.scope = scope;
     }
 
     /** @param replaced whether the table has other copies for some in this pack, as after a repair or a killed prune */
     void offer(Pack pack, boolean replaced) throws FsException, IOException {
         if (replaced || pack.stayingBytes() < pack.deadBytes) {
             add(pack);
-        } else if (pack.object.bytes() < PackWriter.FULL_BYTES / 2
+        } else if (scope == Scope.ALSO_SMALL && pack.object.bytes() < PackWriter.FULL_BYTES / 2
                 && pack.staying.size() + pack.dead < MAX_COPIES / 2) {
             List<Pack> similar = small.computeIfAbsent(
                     Integer.toHexString(pack.staying.size()).length(), _ -> new ArrayList<>());
@@ -102,7 +105,7 @@ final class PackShrinker {
 
     /** Moves the copies of the queued packs into one new pack. */
     void flush() throws FsException, IOException {
-        List<Pack> packs = new ArrayList<>(enabled ? group : List.of());
+        List<Pack> packs = new ArrayList<>(scope == Scope.NO_PACKS ? List.of() : group);
         group.clear();
         groupBytes = 0;
         groupCopies = 0;
@@ -116,7 +119,7 @@ final class PackShrinker {
             moved = sweep.isDryRun() ? moved : copy(packs);
         } catch (IOException e) {
             store.checkPresent();
-            enabled = false;
+            scope = Scope.NO_PACKS;
             sweep.problem("packs are not shrunk, since a new pack could not be written and read back: " + Reason.of(e));
             return;
         }

@@ -70,6 +70,7 @@ public final class Prune {
     /** The stores to prune, with what each still takes. */
     private final Map<ArchiveStore, Room> rooms = new LinkedHashMap<>();
 
+    private boolean mergesInBuckets = true;
     private long keepPast;
 
     /** The Unix time at which the prune began, by the earliest of the clocks of the host and the stores. */
@@ -190,6 +191,13 @@ public final class Prune {
                 all.add(store);
             }
         }
+    }
+
+    /** Returns the weekly prune. It leaves the small packs of a bucket as they are, since reading them may be billed. */
+    static Prune ofAgent(ArchiveContext context) throws FsException {
+        Prune prune = new Prune(context, Options.USUAL);
+        prune.mergesInBuckets = false;
+        return prune;
     }
 
     /** Returns the Unix time after which any store keeps the past, so that the states have to stay. */
@@ -386,11 +394,12 @@ public final class Prune {
                 store.id(), plan.settings, plan.past, Math.min(plan.keptSeconds, plan.now - options.minPastSeconds));
         Promise promise = givesUpLatest ? want -> want.state() == null ? usual.of(want) : Duty.NONE : usual;
 
-        boolean mayWrite = !unlocked.contains(store)
-                && (room == Room.CONTENTS || !store.storage().isRemote());
+        boolean remote = store.storage().isRemote();
+        PackShrinker.Scope scope = unlocked.contains(store) || remote && room != Room.CONTENTS ? PackShrinker.Scope.NO_PACKS
+            : remote && !mergesInBuckets ? PackShrinker.Scope.MOSTLY_DEAD : PackShrinker.Scope.ALSO_SMALL;
         try (Join join = Join.of(store, wants, promise, true);
                 Sweep sweep =
-                        new Sweep(context, join, plan, !givesUpLatest, mayWrite, () -> checkBeforeDeleting(store))) {
+                        new Sweep(context, join, plan, !givesUpLatest, scope, () -> checkBeforeDeleting(store))) {
             running = sweep;
             sweep.run();
             Result result = sweep.result();

@@ -73,7 +73,7 @@ public final class Schedule {
         // A prune that has failed is tried again each day.
         if (prunes && KeepPast.letsAgentsPrune(settings) && isDue(pruned, VERIFY_SECONDS, now)) {
             pruned = now;
-            new Prune(context, Prune.Options.USUAL)
+            Prune.ofAgent(context)
                     .run(stores)
                     .forEach((store, result) ->
                             context.log().info("pruned " + store.location() + ": " + result.summary(false)));

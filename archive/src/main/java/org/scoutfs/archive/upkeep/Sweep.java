@@ -72,11 +72,8 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     /** @param copies the copies of files that go with an object, and are in no other */
     private record Spare(long states, long copies, long bytes) {}
 
-    /**
-     * @param mayWrite whether the store takes new packs, and no other prune can run
-     * @param guard runs just before objects are deleted, and throws if the decisions are no longer valid
-     */
-    Sweep(ArchiveContext context, Join join, Prune.Plan plan, boolean asksStates, boolean mayWrite, Prune.Step guard)
+    /** @param guard runs just before objects are deleted, and throws if the decisions are no longer valid */
+    Sweep(ArchiveContext context, Join join, Prune.Plan plan, boolean asksStates, PackShrinker.Scope scope, Prune.Step guard)
             throws IOException {
         this.context = context;
         this.store = join.store;
@@ -86,7 +83,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         this.guard = guard;
         this.gate = new Gate(context.stores(), store, plan.witness(), asksStates, this::problem);
         this.condemned = new Condemned(context.volume(), store, plan.history(), plan.now());
-        this.shrinker = new PackShrinker(context, store, this, mayWrite);
+        this.shrinker = new PackShrinker(context, store, this, scope);
         this.progress = new JobProgress(context.log(), context.clock());
         this.damaged = store.damage().inos();
     }

@@ -59,7 +59,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         10,
                         "a file that is saved by rename gets nothing",
-                        "agent/CatalogWork.update",
+                        "agent/StateWriter.publish",
                         "saveBusyNames",
                         "busy files are saved",
                         Feature.BUSY_FILES),
@@ -81,8 +81,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         3,
                         "verify does not read the catalog",
-                        "verify/Verifier.verifyAll",
-                        "verifyCatalog",
+                        "upkeep/Verification$StoreRun.verifyCatalog", "verify",
                         "damaged copies and states",
                         Feature.DAMAGE),
                 Arguments.of(
@@ -103,10 +102,7 @@ class ArchiveMistakesTest {
                         Feature.DIRECTORY),
                 leftOut(
                         9,
-                        "a dry run of prune counts the states that it would remove",
-                        "catalog/CatalogPruner.removeStates",
-                        "addAll",
-                        "the dry run has announced",
+                        "prune takes no object for due", "upkeep/Sweep.spare", "isDue", "after prune|keeps the states",
                         Feature.PRUNE),
                 replaced(
                         10,
@@ -119,8 +115,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         10,
                         "prune keeps a pack that it has written anew",
-                        "prune/PackShrinker.shrinkQueued",
-                        "add",
+                        "upkeep/Sweep.moved", "spare",
                         "after prune|larger",
                         Feature.PRUNE),
                 leftOut(
@@ -186,16 +181,10 @@ class ArchiveMistakesTest {
     }
 
     @Test
-    void aPruneThatBelievesTheListsOfAnInheritanceIsFound() throws Exception {
+    void aPruneThatOverlooksThePastIsFound() throws Exception {
         List<Mistake> mistakes = List.of(
-                new Mistake(
-                        "inherited states are not read",
-                        "archive/inventory/NeedReader.readInherited",
-                        "readCatalog",
-                        Edit.REPLACED,
-                        "archive/sim/FormerDefects"),
+                new Mistake("the states want nothing", "archive/upkeep/Past$Reader.inode", "add", Edit.LEFT_OUT),
                 new Mistake("there is no gate", "archive/gate/Gate.examine", "holdsCopies", Edit.LEFT_OUT));
-        SeedRange.requireFinding(
-                mistakes, dir, "has lost the inherited", 352, Set.of(Feature.RETIRED_STORE, Feature.WRONG_CONTROL));
+        SeedRange.requireFinding(mistakes, dir, "has lost", 1, Set.of(Feature.PRUNE));
     }
 }

@@ -220,7 +220,7 @@ final class PruneFixture {
         return TestUpkeep.prune(agent.context(stores), store, options);
     }
 
-    /** Runs the prune of an agent. */
+    /** Runs a prune with the defaults. */
     Prune.Result usual() throws FsException, IOException {
         return run(Prune.Options.USUAL);
     }

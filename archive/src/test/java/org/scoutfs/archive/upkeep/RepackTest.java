@@ -94,7 +94,39 @@ class RepackTest {
     }
 
     @Test
-    void theSpareOfADamagedCopyMovesWithoutAnAlert() throws Exception {
+    void onlyTheCommandMergesTheSmallPacksOfABucket() throws Exception {
+        f = new PruneFixture(dir, 4);
+        for (int i = 0; i < PackShrinker.SMALL_PACKS; i++) {
+            f.archived(100);
+        }
+        f.publish();
+        f.pass(2 * PruneFixture.DAY);
+        f.storage.remote = true;
+
+        assertThat(Prune.ofAgent(f.agent.context(f.stores)).run(f.stores).values())
+                .singleElement()
+                .satisfies(result -> assertThat(result.moved() + result.problems()).isZero());
+        assertThat(f.usual().moved()).isEqualTo(PackShrinker.SMALL_PACKS);
+        f.assertNothingIsLost();
+    }
+
+    @Test
+    void aCopyThatALateListingLacksIsNotMissing() throws Exception {
+        f = new PruneFixture(dir, 4);
+        f.archived(10, 100);
+        f.publish();
+        f.storage.unlisted.addAll(f.names("packs/"));
+
+        try (Wants wants = Wants.of(f.agent.context(f.stores), _ -> true)) {
+            wants.readFiles(f.volume, (_, _) -> {}, _ -> {});
+            try (Join join = Join.of(f.store, wants, _ -> Promise.Duty.HAVE, true)) {
+                assertThat(join.held.count()).isEqualTo(10);
+                assertThat(join.missing.count()).isZero();
+            }
+        }
+    }
+
+    @Test void theSpareOfADamagedCopyMovesWithoutAnAlert() throws Exception {
         f = new PruneFixture(dir, 4);
         inos = f.archived(10, 10_000);
         long ino = inos.getFirst();

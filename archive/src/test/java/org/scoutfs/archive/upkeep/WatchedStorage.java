@@ -29,6 +29,10 @@ final class WatchedStorage implements ObjectStorage {
     final Set<String> locks = new HashSet<>();
 
     final Set<String> cold = new HashSet<>();
+    
+    /** The objects that a late listing does not show yet. */
+    final Set<String> unlisted = new HashSet<>();
+
     String keepsDeleted = "";
 
     /** As in a bucket at its quota, only empty objects can be written. */
@@ -129,7 +133,7 @@ final class WatchedStorage implements ObjectStorage {
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
         before.call("list", prefix);
-        files.forEach(prefix, info -> visitor.visit(stamp(info)));
+        files.forEach(prefix, info -> unlisted.contains(info.name()) || visitor.visit(stamp(info)));
     }
 
     @Override

@@ -18,8 +18,7 @@ class LifecycleRecipeTest {
                 "prune-lock",
                 "position",
                 "history",
-                "expected/latest",
-                "verification",
+                "expected/latest-state", "verification-state",
                 "status/a",
                 "stamps/a",
                 "objects/stamps/a",
@@ -39,7 +38,7 @@ class LifecycleRecipeTest {
                 "catalog/states/a",
                 "packs/a",
                 "objects/a",
-                "moved/a",
+                "table/a",
                 "tables/a",
                 "retired/a/history"
             })

@@ -302,9 +302,7 @@ class ChangedWhileOfflineTest {
                 assertThat(TestUpkeep.prune(
                                         TestContexts.of(volume, stores, node.host, log),
                                         store,
-                                        new Prune.Options(0, 0, false, true, true, true))
-                                .kept())
-                        .isEqualTo(2);
+                                        new Prune.Options(0, 0, false, true, true, true)).objects()).isZero();
                 assertThat(verify(store, false)).as("no record names it").isOne();
             }
             stage(true);

@@ -44,14 +44,17 @@ public final class CatalogCopier {
      */
     public void catchUp(List<Catalog> from, Consumer<String> problems) throws IOException {
         known = List.of();
-        ExpectedStates expected = new ExpectedStates().add(storage);
         NavigableSet<CatalogState> lacking = new TreeSet<>();
         for (Catalog other : from) {
-            expected.add(other.storage());
             lacking.addAll(other.allStates());
         }
         List<CatalogState> own = to.allStates();
         own.forEach(lacking::remove);
+        // Prune notes a state before it deletes it, so notes that are read after the listings explain each gap.
+        ExpectedStates expected = new ExpectedStates().add(storage);
+        for (Catalog other : from) {
+            expected.add(other.storage());
+        }
         CatalogState last = null;
         for (CatalogState state : lacking.descendingSet()) {
             try {

@@ -8,7 +8,7 @@
  * catalog/segments/ID                            a segment: the sorted records that have changed in some time
  * catalog/unfinished                             the segments of a complete state that is still being read (FirstState)
  * catalog/rebuild                                asks the agent for a state that builds on no other
- * expected/states, expected/last                 which states there should be (ExpectedStates)
+ * expected/states, expected/latest-state         which states there should be (ExpectedStates)
  * </pre>
  *
  * <p>{@link org.scoutfs.archive.catalog.CatalogKeeper} writes the states into one store, and

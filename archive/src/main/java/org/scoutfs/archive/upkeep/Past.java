@@ -67,6 +67,7 @@ public final class Past {
     private final NavigableMap<CatalogState, Long> begins = new TreeMap<>();
 
     private final Map<CatalogState, Long> ends = new HashMap<>();
+    private final Map<ArchiveStore, CatalogState> latestOf = new HashMap<>();
 
     private final Set<CatalogState> plausible = new HashSet<>();
 
@@ -98,7 +99,9 @@ public final class Past {
                 .sorted(Comparator.comparing(one -> one.storage().isRemote()))
                 .toList()) {
             catalogs.add(Catalog.of(store, host));
-            catalogs.getLast().storedTimes().forEach((state, seconds) -> stored.merge(state, seconds, Math::min));
+            Map<CatalogState, Long> own = catalogs.getLast().storedTimes();
+            own.forEach((state, seconds) -> stored.merge(state, seconds, Math::min));
+            own.keySet().stream().filter(state -> !state.thinned()).max(Comparator.naturalOrder()).ifPresent(state -> latestOf.put(store, state));
             expected.add(store.catalogStorage());
             store.checkPresent();
         }
@@ -167,6 +170,12 @@ public final class Past {
     /** Returns the Unix time until which a state describes the volume. */
     long endOf(CatalogState state) {
         return ends.getOrDefault(state, Long.MAX_VALUE);
+    }
+
+    /** Returns the Unix time at which the latest state of a store has ended. It has not unless the store is behind. */
+    long endOfLatest(ArchiveStore store) {
+        CatalogState latest = latestOf.get(store);
+        return latest == null ? Long.MAX_VALUE : endOf(latest);
     }
 
     /** Returns the states that describe a moment after a Unix time. */

@@ -164,9 +164,14 @@ public final class Prune {
             Past past,
             HistoryId history,
             Witness witness) {
+        /** A store that is behind the others keeps the contents of its latest state, so that it can restore the volume. */
+        long keptSeconds(ArchiveStore store) {
+            long kept = Math.min(keptSeconds, now - options.minPastSeconds);
+            return options.discardsPast ? kept : Math.min(kept, past.endOfLatest(store) - 1);
+        }
+
         long cutOff(ArchiveStore store) {
-            return Math.min(
-                    Math.max(keptSeconds, KeepPast.horizon(settings, store.id())), now - options.minPastSeconds);
+            return Math.min(Math.max(keptSeconds(store), KeepPast.horizon(settings, store.id())), now - options.minPastSeconds);
         }
 
         long statesCutOff() {
@@ -296,7 +301,7 @@ public final class Prune {
                 + " stay, and so does the past since "
                 + (cutOff > 0 ? LocalTimes.text(cutOff) : "the beginning of the volume"));
         try (Wants wants = Wants.of(context, _ -> true)) {
-            past.read(plan.statesCutOff(), wants, plan.witness);
+            past.read(Math.min(plan.statesCutOff(), cutOff), wants, plan.witness);
             String unknown = whyUnknown(plan, cutOff);
             if (!unknown.isEmpty()) {
                 log.problem("nothing is removed: " + unknown);
@@ -391,7 +396,7 @@ public final class Prune {
             ArchiveSettings.change(volume, host.clock(), present -> KeepPast.withLatestGivenUp(present, store.id()));
         }
         Promise usual = Promise.of(
-                store.id(), plan.settings, plan.past, Math.min(plan.keptSeconds, plan.now - options.minPastSeconds));
+                store.id(), plan.settings, plan.past, plan.keptSeconds(store));
         Promise promise = givesUpLatest ? want -> want.state() == null ? usual.of(want) : Duty.NONE : usual;
 
         boolean remote = store.storage().isRemote();

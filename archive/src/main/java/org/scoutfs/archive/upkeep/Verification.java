@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -210,6 +212,7 @@ public final class Verification {
 
     /** The run in one store. */
     private final class StoreRun {
+        private final ExpectedStates notes = new ExpectedStates();
         final ArchiveStore store;
         final Findings findings;
         final ReadRound round;
@@ -258,7 +261,7 @@ public final class Verification {
         /** @param keepPast that of a store, if it is longer than the one of the volume; else 0 */
         void verifyCopies(Past past, long keepPast, boolean hasPast) throws FsException, IOException {
             // A run may take weeks, and prune may meanwhile remove the copies of the states that expire.
-            findings.excuse(want -> promise(past, keepPast).of(want) == Duty.NONE);
+            findings.excuse(want -> promise(past, keepPast).of(want) == Duty.NONE || isDroppedNow(want));
             join = Join.of(store, wants, promise(past, keepPast), named == null);
             for (String segment : join.damagedSegments()) {
                 if (options.repair) {
@@ -273,6 +276,15 @@ public final class Verification {
                 }
             });
             round.read(join.held, scan, hasPast);
+        }
+
+        /** Prune notes a state before it deletes any contents. Amid much damage, the notes are not read for each copy. */
+        private boolean isDroppedNow(Want want) throws IOException {
+            CatalogState state = Objects.requireNonNull(want.state());
+            if (!notes.isDropped(state) && findings.damaged() < DamageNotes.MAX_NOTES) {
+                notes.add(store.catalogStorage());
+            }
+            return notes.isDropped(state);
         }
 
         /** Cartridges are verified as a whole, so only the present files are compared with their indexes. */

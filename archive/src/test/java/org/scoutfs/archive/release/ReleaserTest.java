@@ -42,7 +42,7 @@ class ReleaserTest {
     /** The store is a real directory with real times; this clock is another. */
     private void touch(long ino) throws IOException {
         Files.setLastModifiedTime(
-                TestStores.path(f.store(), f.record(ino).object()), FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
+                TestStores.path(f.store(), f.record(ino).location()), FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
     }
 
     private boolean isReleased(long ino) {
@@ -96,10 +96,10 @@ class ReleaserTest {
     @Test
     void aFileWhoseObjectIsMissingOrCutStays() throws Exception {
         long missing = archived(5000);
-        Files.delete(TestStores.path(f.store(), f.record(missing).object()));
+        Files.delete(TestStores.path(f.store(), f.record(missing).location()));
         assertThat(f.release(missing)).isEqualTo(Outcome.REFUSED);
         long cut = archived(6000);
-        Files.write(TestStores.path(f.store(), f.record(cut).object()), new byte[100]);
+        Files.write(TestStores.path(f.store(), f.record(cut).location()), new byte[100]);
         assertThat(f.release(cut)).isEqualTo(Outcome.REFUSED);
         assertThat(isReleased(missing) || isReleased(cut)).isFalse();
         assertThat(f.lines.toString()).contains("is missing", "was cut");

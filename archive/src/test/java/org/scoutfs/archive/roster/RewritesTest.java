@@ -33,7 +33,7 @@ class RewritesTest {
                         site.first.written.stream().collect(Collectors.groupingBy(name -> name, Collectors.counting()));
                 writes.values().removeIf(count -> count <= 2);
                 System.out.println(writes);
-                assertThat(writes).containsKeys("lock", "position", "history", "expected/last");
+                assertThat(writes).containsKeys("lock", "position", "history", "expected/latest-state");
                 assertThat(writes)
                         .allSatisfy((_, count) ->
                                 assertThat(count * 86_400 / SECONDS).isLessThanOrEqualTo(2000));

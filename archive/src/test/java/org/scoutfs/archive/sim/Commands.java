@@ -192,7 +192,7 @@ final class Commands {
             Findings verifier = TestUpkeep.verify(
                     context,
                     context.stores().store(store.direct().id()),
-                    new Verification.Options(repair, false, null));
+                    new Verification.Options(repair, true, null));
             if (verifier.damaged() > 0) {
                 // A new store gets no copy of a file that was lost before.
                 boolean lacksSources = world.damaged && store.addedNanos != Long.MIN_VALUE;

@@ -81,7 +81,7 @@ class LostStatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"expected/states", "expected/last"})
+    @ValueSource(strings = {"expected/states", "expected/latest-state"})
     void theLossOfANoteMakesNoPrunedStateMissing(String note) throws Exception {
         f.prune();
         Files.delete(f.path(note));

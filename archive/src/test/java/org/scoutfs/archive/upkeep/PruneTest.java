@@ -22,6 +22,7 @@ import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.copy.Copier;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -484,7 +485,29 @@ class PruneTest {
     }
 
     @Test
-    void segmentsGoAlthoughAnotherStoreStillHasTheirExpiredStates() throws Exception {
+    void aStoreThatIsBehindKeepsTheContentsOfItsLastState() throws Exception {
+        make(4);
+        WatchedStorage ahead = f.addStore();
+        long ino = f.archived(100);
+        CopyLocation copy = f.place(ino);
+        f.publish();
+        f.volume.unlink(ino);
+        f.publish();
+        f.copyStates(ahead);
+        f.storage.delete(List.of(Objects.requireNonNull(f.catalog.latest()).name()));
+        f.pass(2 * DAY);
+        f.keepPast(DAY);
+
+        new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
+        assertThat(f.path(copy.object())).exists();
+
+        new CatalogCopier(f.catalog).catchUp(List.of(new Catalog(ahead)), _ -> {});
+        f.pass(2 * DAY);
+        new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
+        assertThat(f.path(copy.object())).doesNotExist();
+    }
+
+    @Test void segmentsGoAlthoughAnotherStoreStillHasTheirExpiredStates() throws Exception {
         make(4);
         WatchedStorage other = f.addStore();
         f.publish();

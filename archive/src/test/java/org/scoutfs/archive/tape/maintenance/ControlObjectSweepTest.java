@@ -93,7 +93,7 @@ class ControlObjectSweepTest {
                                 "REMOVED " + store + "/upkeep/prune",
                                 "OLDER " + store + "/upkeep/condemned",
                                 "OLDER " + store + "/expected/states",
-                                "OLDER " + store + "/expected/last"))
+                                "OLDER " + store + "/expected/latest-state"))
                         .toList());
         return cases;
     }

@@ -118,7 +118,8 @@ public final class CatalogCopier {
         List<CatalogState> damaged = new ArrayList<>();
         for (CatalogState state : states) {
             try {
-                if (check.failure(state) != null) {
+                // A state that prune has just deleted is not brought back.
+ if (check.failure(state) != null && to.has(state)) {
                     // This store may have the sound text of a state whose segment comes from another.
                     copy(state, Stream.concat(from.stream(), Stream.of(to)).toList(), check);
                     replaced++;

@@ -107,14 +107,15 @@ public final class Past {
         }
         missing = expected.missing(reached, stored.keySet());
         List<List<CatalogState>> histories = Catalog.histories(stored.keySet());
-        histories.forEach(history -> date(history, stored, now));
+        histories.forEach(history -> findPlausible(history, stored, now));
+ histories.forEach(history -> date(history, stored, now));
         for (List<CatalogState> history : histories) {
             CatalogState last = history.getLast();
             ends.put(last, isCurrent(last) ? Long.MAX_VALUE : beginAfter(last));
         }
     }
 
-    private void date(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
+    private void findPlausible(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
         long time = plausible.stream()
                 .filter(history.getFirst()::follows)
                 .mapToLong(CatalogState::unixSeconds)
@@ -127,7 +128,11 @@ public final class Past {
                 time = state.unixSeconds();
             }
         }
-        time = Math.max(now, history.getLast().unixSeconds());
+        }
+
+    private void date(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
+        CatalogState last = history.getLast();
+        long time = plausible.stream().filter(later -> !isCurrent(last) && later.follows(last)).mapToLong(CatalogState::unixSeconds).min().orElse(Math.max(now, last.unixSeconds()));
         CatalogState next = null;
         for (CatalogState state : history.reversed()) {
             if (next != null) {

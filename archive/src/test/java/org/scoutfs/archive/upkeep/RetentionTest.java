@@ -132,4 +132,15 @@ class RetentionTest {
         assertThat(left(90 * DAY, 2 * HOUR)).containsExactly(0, 0, 1);
         assertThat(left(90 * DAY, 91 * DAY)).containsExactly(1);
     }
+
+    @Test
+    void aClosedHistoryWithoutAPlausibleTimeExpires() throws Exception {
+        publish(0);
+        f.goBack();
+        publish(YEAR, YEAR);
+        f.goBack();
+        publish(0, 0);
+
+        assertThat(left(DAY, 2 * DAY)).containsExactly(1);
+    }
 }

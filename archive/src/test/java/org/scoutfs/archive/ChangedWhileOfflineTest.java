@@ -302,7 +302,9 @@ class ChangedWhileOfflineTest {
                 assertThat(TestUpkeep.prune(
                                         TestContexts.of(volume, stores, node.host, log),
                                         store,
-                                        new Prune.Options(0, 0, false, true, true, true)).objects()).isZero();
+                                        new Prune.Options(0, 0, false, true, true, true))
+                                .objects())
+                        .isZero();
                 assertThat(verify(store, false)).as("no record names it").isOne();
             }
             stage(true);

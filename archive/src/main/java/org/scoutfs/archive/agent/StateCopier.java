@@ -25,8 +25,10 @@ import org.scoutfs.error.FsException;
  * write, because a writer that fails may leave a state that the mark does not name. Not thread-safe.
  */
 final class StateCopier {
-    /** The time after which a comparison that is still owed is tried again. It lists all states of both stores. */
-    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** The pause before what is still owed is tried again. It grows with each failure, since a try lists all states. */
+    private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final ArchiveContext context;
     private final StoreWork work;
@@ -44,6 +46,7 @@ final class StateCopier {
     private @Nullable CatalogMark followed;
 
     private long nextRetryNanos;
+    private long retryNanos = FIRST_RETRY_NANOS;
 
     StateCopier(ArchiveContext context, StoreWork work, StoreSteps steps) throws IOException {
         this.context = context;
@@ -148,8 +151,10 @@ final class StateCopier {
             compared.remove(source.id());
             work.store().checkPresent();
         }
-        nextRetryNanos = context.clock().nanoTime() + RETRY_NANOS;
         latest = catalog.latest();
+        boolean isDone = failure == null && (wanted == null || wanted.equals(latest));
+        retryNanos = isDone ? FIRST_RETRY_NANOS : Math.min(MAX_RETRY_NANOS, 2 * retryNanos);
+        nextRetryNanos = context.clock().nanoTime() + retryNanos;
         if (!Objects.equals(latest, before) && !Objects.equals(latest, wanted)) {
             work.history().confirm();
         }

@@ -119,7 +119,7 @@ public final class CatalogCopier {
         for (CatalogState state : states) {
             try {
                 // A state that prune has just deleted is not brought back.
- if (check.failure(state) != null && to.has(state)) {
+                if (check.failure(state) != null && to.has(state)) {
                     // This store may have the sound text of a state whose segment comes from another.
                     copy(state, Stream.concat(from.stream(), Stream.of(to)).toList(), check);
                     replaced++;

@@ -65,6 +65,9 @@ public final class Witness {
     private final @Nullable Volume volume;
     private final List<Catalog> catalogs;
     private final long now;
+    /** A file that has changed after this seq may have got a record since the caller has read it. */
+    private final long stableSeq;
+
     private final ExpectedStates expected = new ExpectedStates();
     private final Map<HistoryId, Integer> reached;
     private final List<ArchiveStore> stores;
@@ -112,6 +115,7 @@ public final class Witness {
                 .map(store -> Catalog.of(store, host))
                 .toList();
         this.now = host.clock().wallTime().seconds();
+        this.stableSeq = volume == null ? 0 : volume.stableSeq();
         CatalogMark mark = volume == null ? null : CatalogMark.read(volume);
         if (mark != null && mark.number() >= 0) {
             expected.expect(mark.history(), mark.number());
@@ -366,7 +370,9 @@ public final class Witness {
             if (file == null
                     ? Arrays.binarySearch(groups.get(group), version.ino) >= 0
                     : !records.isEmpty() || hasUnrecorded(file, version)) {
-                Objects.requireNonNull(claims.get(version)).add(new Claim("a file", records, !records.isEmpty()));
+                boolean isSure =
+                        file != null && !records.isEmpty() && Long.compareUnsigned(file.metaSeq(), stableSeq) <= 0;
+                Objects.requireNonNull(claims.get(version)).add(new Claim("a file", records, isSure));
             }
         }
     }

@@ -9,8 +9,8 @@ import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.common.output.Amounts;
 
 /**
- * How far the verification of a store is: the object {@code verification-state}. A damaged one counts as missing, which at
- * worst repeats a round. A round reads all copies once, first those of the present files. All times are Unix times.
+ * How far the verification of a store is: the object {@code verification-state}. A damaged one counts as missing, which
+ * at worst repeats a round. A round reads all copies once, first those of the present files. All times are Unix times.
  *
  * @param firstSeconds when the store was made, or first verified
  * @param run the last run that has ended

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -77,8 +78,9 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
             context.log().plain("copied " + Counted.of(repaired, "state") + " of the catalog to " + store.location());
         }
 
-        boolean lags = mayLag && !lacking.isEmpty() && removeAwaited(lacking, all);
-        SortedMap<HistoryId, BitSet> missing = missing(own, lacking);
+        Set<CatalogState> awaited = mayLag && !lacking.isEmpty() ? awaited(lacking, all) : Set.of();
+        boolean lags = lacking.removeAll(awaited);
+        SortedMap<HistoryId, BitSet> missing = missing(own, lacking, awaited);
         if (!missing.isEmpty()) {
             store.checkPresent();
             problems.add(ExpectedStates.describe(missing, own.location()));
@@ -140,29 +142,36 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
     }
 
     /**
-     * Removes the states that an agent has yet to copy: all of them if the store is new, those of the former catalogs
-     * of other stores, and recent ones unless the store has lost the earlier ones too. Returns whether there are any.
+     * Returns the states that an agent has yet to copy: all of them if the store is new, those of the former catalogs
+     * of other stores, and recent ones. A store that has lost all states, or the earlier ones without an agent, awaits
+     * none.
      */
-    private boolean removeAwaited(Set<CatalogState> lacking, List<CatalogState> own) throws FsException, IOException {
+    private Set<CatalogState> awaited(Set<CatalogState> lacking, List<CatalogState> own)
+            throws FsException, IOException {
         boolean hasAgent = store.isLocked();
         boolean isNew = hasAgent
                 ? store.statuses().list().stream()
                         .noneMatch(status -> status.values().containsKey(AgentStatuses.CATALOG_TIME))
                 : StoreHistory.read(store.storage()) == null && History.whyBroken(context.volume(), store) == null;
         long seconds = hasAgent ? COPYING_SECONDS : STOPPED_SECONDS;
-        return lacking.removeIf(state -> isNew
-                || (state.history().store() != 0 && state.history().store() != store.id())
-                || (Math.abs(context.nowSeconds() - state.unixSeconds()) < seconds
-                        && !own.isEmpty()
-                        && state.compareTo(own.getFirst()) > 0));
+        return lacking.stream()
+                .filter(state -> isNew
+                        || (state.history().store() != 0 && state.history().store() != store.id())
+                        || (Math.abs(context.nowSeconds() - state.unixSeconds()) < seconds
+                                && !own.isEmpty()
+                                && (hasAgent || state.compareTo(own.getFirst()) > 0)))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the numbers of some states, and of those that the store's own notes miss. */
-    private SortedMap<HistoryId, BitSet> missing(Catalog own, Set<CatalogState> lacking) throws IOException {
+    private SortedMap<HistoryId, BitSet> missing(Catalog own, Set<CatalogState> lacking, Set<CatalogState> awaited)
+            throws IOException {
         SortedMap<HistoryId, BitSet> missing = past.missing(own.missing(), cutOff);
         missing.forEach((history, numbers) -> numbers.andNot(past.dropped(history)));
         lacking.forEach(state ->
                 missing.computeIfAbsent(state.history(), _ -> new BitSet()).set(state.number()));
+        awaited.forEach(
+                state -> missing.getOrDefault(state.history(), new BitSet()).clear(state.number()));
         missing.values().removeIf(BitSet::isEmpty);
         return missing;
     }

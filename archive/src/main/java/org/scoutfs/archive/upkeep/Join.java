@@ -154,7 +154,9 @@ final class Join implements AutoCloseable {
     /** Asks the store for a copy that its listing lacks, since a listing may be late. Returns null if it is missing. */
     private @Nullable CopyLocation askFor(Want want) throws IOException {
         CopyLocation row = row(want.record().object());
-        CopyLocation at = row == null && want.record().store() == store.id() ? want.record().location() : row;
+        CopyLocation at = row == null && want.record().store() == store.id()
+                ? want.record().location()
+                : row;
         if (at == null || Table.GIVEN_UP.equals(at.in()) || listed(at.object()) != null) {
             return null;
         }
@@ -164,7 +166,11 @@ final class Join implements AutoCloseable {
             }
             asked.put(at.object(), Optional.ofNullable(store.storage().info(at.object())));
         }
-        return Objects.requireNonNull(asked.get(at.object())).filter(object -> fits(at, object)).isPresent() ? at : null;
+        return Objects.requireNonNull(asked.get(at.object()))
+                        .filter(object -> fits(at, object))
+                        .isPresent()
+                ? at
+                : null;
     }
 
     private static boolean fits(CopyLocation at, ObjectStorage.Info object) {
@@ -249,9 +255,7 @@ final class Join implements AutoCloseable {
 
     private boolean isThere(CopyLocation at) throws IOException {
         ObjectStorage.Info object = isListed ? listed(at.object()) : null;
-        return isListed
-                ? object != null && fits(at, object)
-                : !Table.GIVEN_UP.equals(at.in());
+        return isListed ? object != null && fits(at, object) : !Table.GIVEN_UP.equals(at.in());
     }
 
     /** Returns an object as the listing has it; null if it lacks it. */

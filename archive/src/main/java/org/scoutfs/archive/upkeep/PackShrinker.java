@@ -54,7 +54,11 @@ final class PackShrinker {
     private Scope scope;
 
     /** Which packs are copied. None are if the store takes no new pack, or another prune may run. */
-    enum Scope { NO_PACKS, MOSTLY_DEAD, ALSO_SMALL }
+    enum Scope {
+        NO_PACKS,
+        MOSTLY_DEAD,
+        ALSO_SMALL
+    }
 
     /**
      * @param staying the copies that stay, by the names under which they are wanted
@@ -79,7 +83,8 @@ final class PackShrinker {
     void offer(Pack pack, boolean replaced) throws FsException, IOException {
         if (replaced || pack.stayingBytes() < pack.deadBytes) {
             add(pack);
-        } else if (scope == Scope.ALSO_SMALL && pack.object.bytes() < PackWriter.FULL_BYTES / 2
+        } else if (scope == Scope.ALSO_SMALL
+                && pack.object.bytes() < PackWriter.FULL_BYTES / 2
                 && pack.staying.size() + pack.dead < MAX_COPIES / 2) {
             List<Pack> similar = small.computeIfAbsent(
                     Integer.toHexString(pack.staying.size()).length(), _ -> new ArrayList<>());

@@ -101,14 +101,17 @@ public final class Past {
             catalogs.add(Catalog.of(store, host));
             Map<CatalogState, Long> own = catalogs.getLast().storedTimes();
             own.forEach((state, seconds) -> stored.merge(state, seconds, Math::min));
-            own.keySet().stream().filter(state -> !state.thinned()).max(Comparator.naturalOrder()).ifPresent(state -> latestOf.put(store, state));
+            own.keySet().stream()
+                    .filter(state -> !state.thinned())
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(state -> latestOf.put(store, state));
             expected.add(store.catalogStorage());
             store.checkPresent();
         }
         missing = expected.missing(reached, stored.keySet());
         List<List<CatalogState>> histories = Catalog.histories(stored.keySet());
         histories.forEach(history -> findPlausible(history, stored, now));
- histories.forEach(history -> date(history, stored, now));
+        histories.forEach(history -> date(history, stored, now));
         for (List<CatalogState> history : histories) {
             CatalogState last = history.getLast();
             ends.put(last, isCurrent(last) ? Long.MAX_VALUE : beginAfter(last));
@@ -128,11 +131,15 @@ public final class Past {
                 time = state.unixSeconds();
             }
         }
-        }
+    }
 
     private void date(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
         CatalogState last = history.getLast();
-        long time = plausible.stream().filter(later -> !isCurrent(last) && later.follows(last)).mapToLong(CatalogState::unixSeconds).min().orElse(Math.max(now, last.unixSeconds()));
+        long time = plausible.stream()
+                .filter(later -> !isCurrent(last) && later.follows(last))
+                .mapToLong(CatalogState::unixSeconds)
+                .min()
+                .orElse(Math.max(now, last.unixSeconds()));
         CatalogState next = null;
         for (CatalogState state : history.reversed()) {
             if (next != null) {

@@ -164,14 +164,17 @@ public final class Prune {
             Past past,
             HistoryId history,
             Witness witness) {
-        /** A store that is behind the others keeps the contents of its latest state, so that it can restore the volume. */
+        /**
+         * A store that is behind the others keeps the contents of its latest state, so that it can restore the volume.
+         */
         long keptSeconds(ArchiveStore store) {
             long kept = Math.min(keptSeconds, now - options.minPastSeconds);
             return options.discardsPast ? kept : Math.min(kept, past.endOfLatest(store) - 1);
         }
 
         long cutOff(ArchiveStore store) {
-            return Math.min(Math.max(keptSeconds(store), KeepPast.horizon(settings, store.id())), now - options.minPastSeconds);
+            return Math.min(
+                    Math.max(keptSeconds(store), KeepPast.horizon(settings, store.id())), now - options.minPastSeconds);
         }
 
         long statesCutOff() {
@@ -198,7 +201,9 @@ public final class Prune {
         }
     }
 
-    /** Returns the weekly prune. It leaves the small packs of a bucket as they are, since reading them may be billed. */
+    /**
+     * Returns the weekly prune. It leaves the small packs of a bucket as they are, since reading them may be billed.
+     */
     static Prune ofAgent(ArchiveContext context) throws FsException {
         Prune prune = new Prune(context, Options.USUAL);
         prune.mergesInBuckets = false;
@@ -395,16 +400,15 @@ public final class Prune {
         if (givesUpLatest && !options.dryRun) {
             ArchiveSettings.change(volume, host.clock(), present -> KeepPast.withLatestGivenUp(present, store.id()));
         }
-        Promise usual = Promise.of(
-                store.id(), plan.settings, plan.past, plan.keptSeconds(store));
+        Promise usual = Promise.of(store.id(), plan.settings, plan.past, plan.keptSeconds(store));
         Promise promise = givesUpLatest ? want -> want.state() == null ? usual.of(want) : Duty.NONE : usual;
 
         boolean remote = store.storage().isRemote();
-        PackShrinker.Scope scope = unlocked.contains(store) || remote && room != Room.CONTENTS ? PackShrinker.Scope.NO_PACKS
-            : remote && !mergesInBuckets ? PackShrinker.Scope.MOSTLY_DEAD : PackShrinker.Scope.ALSO_SMALL;
+        PackShrinker.Scope scope = unlocked.contains(store) || remote && room != Room.CONTENTS
+                ? PackShrinker.Scope.NO_PACKS
+                : remote && !mergesInBuckets ? PackShrinker.Scope.MOSTLY_DEAD : PackShrinker.Scope.ALSO_SMALL;
         try (Join join = Join.of(store, wants, promise, true);
-                Sweep sweep =
-                        new Sweep(context, join, plan, !givesUpLatest, scope, () -> checkBeforeDeleting(store))) {
+                Sweep sweep = new Sweep(context, join, plan, !givesUpLatest, scope, () -> checkBeforeDeleting(store))) {
             running = sweep;
             sweep.run();
             Result result = sweep.result();

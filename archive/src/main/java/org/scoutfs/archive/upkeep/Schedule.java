@@ -30,12 +30,12 @@ public final class Schedule {
 
     private final ArchiveContext context;
 
-    /** When this agent last began each job. A store may take no note of that. */
+    /** When each job last began, as far as this agent knows. A store is asked only when its day is over. */
     private final Map<ArchiveStore, Long> verified = new HashMap<>();
 
     private long pruned;
 
-    /** The Unix time of the next look at the stores. Requests may be billed, so there is one an hour. */
+    /** The Unix time of the next look at the stores. What has failed is tried again after an hour. */
     private long nextSeconds;
 
     public Schedule(ArchiveContext context) {
@@ -56,16 +56,18 @@ public final class Schedule {
         Map<ArchiveStore, Verification.Options> due = new LinkedHashMap<>();
         boolean prunes = false;
         for (ArchiveStore store : stores) {
+            if (!isDue(verified.getOrDefault(store, 0L), VERIFY_SECONDS, now)) {
+                continue;
+            }
             VerifyState state = VerifyState.read(store.storage());
-            PruneState last = PruneState.read(store.storage());
-            if (isDue(state == null ? 0 : state.activeSeconds(), VERIFY_SECONDS, now)
-                    && isDue(verified.getOrDefault(store, 0L), VERIFY_SECONDS, now)
+            verified.put(store, state == null ? 0 : state.activeSeconds());
+            if (isDue(verified.getOrDefault(store, 0L), VERIFY_SECONDS, now)
                     && History.whyBroken(volume, store) == null) {
                 due.put(store, new Verification.Options(true, false, Verification.Budget.of(settings, store)));
                 verified.put(store, now);
             }
-            prunes |=
-                    isDue(Math.max(state == null ? now : state.firstSeconds(), last.doneSeconds()), PRUNE_SECONDS, now);
+            long last = PruneState.read(store.storage()).doneSeconds();
+            prunes |= isDue(Math.max(state == null ? now : state.firstSeconds(), last), PRUNE_SECONDS, now);
         }
         if (!due.isEmpty()) {
             verify(due);

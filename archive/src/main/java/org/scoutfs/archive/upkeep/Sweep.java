@@ -73,7 +73,13 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     private record Spare(long states, long copies, long bytes) {}
 
     /** @param guard runs just before objects are deleted, and throws if the decisions are no longer valid */
-    Sweep(ArchiveContext context, Join join, Prune.Plan plan, boolean asksStates, PackShrinker.Scope scope, Prune.Step guard)
+    Sweep(
+            ArchiveContext context,
+            Join join,
+            Prune.Plan plan,
+            boolean asksStates,
+            PackShrinker.Scope scope,
+            Prune.Step guard)
             throws IOException {
         this.context = context;
         this.store = join.store;

@@ -278,7 +278,9 @@ public final class Verification {
             round.read(join.held, scan, hasPast);
         }
 
-        /** Prune notes a state before it deletes any contents. Amid much damage, the notes are not read for each copy. */
+        /**
+         * Prune notes a state before it deletes any contents. Amid much damage, the notes are not read for each copy.
+         */
         private boolean isDroppedNow(Want want) throws IOException {
             CatalogState state = Objects.requireNonNull(want.state());
             if (!notes.isDropped(state) && findings.damaged() < DamageNotes.MAX_NOTES) {

@@ -42,7 +42,8 @@ class ReleaserTest {
     /** The store is a real directory with real times; this clock is another. */
     private void touch(long ino) throws IOException {
         Files.setLastModifiedTime(
-                TestStores.path(f.store(), f.record(ino).location()), FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
+                TestStores.path(f.store(), f.record(ino).location()),
+                FileTime.from(f.clock.seconds(), TimeUnit.SECONDS));
     }
 
     private boolean isReleased(long ino) {

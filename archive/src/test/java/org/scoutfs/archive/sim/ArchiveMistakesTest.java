@@ -81,7 +81,8 @@ class ArchiveMistakesTest {
                 leftOut(
                         3,
                         "verify does not read the catalog",
-                        "upkeep/Verification$StoreRun.verifyCatalog", "verify",
+                        "upkeep/Verification$StoreRun.verifyCatalog",
+                        "verify",
                         "damaged copies and states",
                         Feature.DAMAGE),
                 Arguments.of(
@@ -102,7 +103,10 @@ class ArchiveMistakesTest {
                         Feature.DIRECTORY),
                 leftOut(
                         9,
-                        "prune takes no object for due", "upkeep/Sweep.spare", "isDue", "after prune|keeps the states",
+                        "prune takes no object for due",
+                        "upkeep/Sweep.spare",
+                        "isDue",
+                        "after prune|keeps the states",
                         Feature.PRUNE),
                 replaced(
                         10,
@@ -115,7 +119,8 @@ class ArchiveMistakesTest {
                 leftOut(
                         10,
                         "prune keeps a pack that it has written anew",
-                        "upkeep/Sweep.moved", "spare",
+                        "upkeep/Sweep.moved",
+                        "spare",
                         "after prune|larger",
                         Feature.PRUNE),
                 leftOut(

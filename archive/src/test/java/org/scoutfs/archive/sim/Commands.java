@@ -190,16 +190,17 @@ final class Commands {
         long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
             Findings verifier = TestUpkeep.verify(
-                    context,
-                    context.stores().store(store.direct().id()),
-                    new Verification.Options(repair, true, null));
+                    context, context.stores().store(store.direct().id()), new Verification.Options(repair, true, null));
             if (verifier.damaged() > 0) {
                 // A new store gets no copy of a file that was lost before.
                 boolean lacksSources = world.damaged && store.addedNanos != Long.MIN_VALUE;
                 // A restored file may be in only one of the stores.
                 if (!world.restored || world.stores.size() == 1) {
                     world.require(
-                            store.everDamaged || process.isFaultIn(process.said()) || lacksSources,
+                            store.everDamaged
+                                    || process.isFaultIn(process.said())
+                                    || lacksSources
+                                    || verifier.counts().damaged() == 0 && world.hasStateOnlyInLostStore(),
                             "verify finds damage in the sound %s: %s",
                             store,
                             process.said());

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.sim;
 
 import com.google.errorprone.annotations.FormatMethod;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -158,6 +159,18 @@ final class World {
     /** Returns the stores in use that are not on tape. */
     List<SimulatedStore> objectStores() {
         return stores.stream().filter(store -> !(store instanceof TapeStore)).toList();
+    }
+
+    /** Whether a store was lost before any other had copied one of its states. */
+    boolean hasStateOnlyInLostStore() throws IOException {
+        Set<CatalogState> only = new HashSet<>();
+        for (SimulatedStore store : lost) {
+            only.addAll(store.catalog().allStates());
+        }
+        for (SimulatedStore store : stores) {
+            store.catalog().allStates().forEach(only::remove);
+        }
+        return !prunedStates.containsAll(only);
     }
 
     boolean hasDamagedState() {

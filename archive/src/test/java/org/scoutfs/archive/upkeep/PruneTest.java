@@ -507,7 +507,8 @@ class PruneTest {
         assertThat(f.path(copy.object())).doesNotExist();
     }
 
-    @Test void segmentsGoAlthoughAnotherStoreStillHasTheirExpiredStates() throws Exception {
+    @Test
+    void segmentsGoAlthoughAnotherStoreStillHasTheirExpiredStates() throws Exception {
         make(4);
         WatchedStorage other = f.addStore();
         f.publish();

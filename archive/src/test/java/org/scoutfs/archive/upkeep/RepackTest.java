@@ -105,7 +105,8 @@ class RepackTest {
 
         assertThat(Prune.ofAgent(f.agent.context(f.stores)).run(f.stores).values())
                 .singleElement()
-                .satisfies(result -> assertThat(result.moved() + result.problems()).isZero());
+                .satisfies(
+                        result -> assertThat(result.moved() + result.problems()).isZero());
         assertThat(f.usual().moved()).isEqualTo(PackShrinker.SMALL_PACKS);
         f.assertNothingIsLost();
     }
@@ -126,7 +127,8 @@ class RepackTest {
         }
     }
 
-    @Test void theSpareOfADamagedCopyMovesWithoutAnAlert() throws Exception {
+    @Test
+    void theSpareOfADamagedCopyMovesWithoutAnAlert() throws Exception {
         f = new PruneFixture(dir, 4);
         inos = f.archived(10, 10_000);
         long ino = inos.getFirst();

@@ -333,7 +333,9 @@ class ScheduledVerificationTest {
             String text = new String(f.packed.storage().get("verification-state"), US_ASCII);
             f.packed
                     .storage()
-                    .put("verification-state", text.replace("reading ", "reading x").getBytes(US_ASCII));
+                    .put(
+                            "verification-state",
+                            text.replace("reading ", "reading x").getBytes(US_ASCII));
             run(ALL);
             assertThat(lastRun().copies()).isEqualTo(4);
         });

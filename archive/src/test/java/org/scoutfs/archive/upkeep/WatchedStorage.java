@@ -29,7 +29,7 @@ final class WatchedStorage implements ObjectStorage {
     final Set<String> locks = new HashSet<>();
 
     final Set<String> cold = new HashSet<>();
-    
+
     /** The objects that a late listing does not show yet. */
     final Set<String> unlisted = new HashSet<>();
 

@@ -150,6 +150,11 @@ final class StoreWork implements AutoCloseable {
                 && !roster.membership().others().claiming(role()).isEmpty();
     }
 
+    /** Whether the store gets no new copies. Thread-safe. */
+    boolean isRetiring() {
+        return stores.isRetiring(store);
+    }
+
     /** Whether the roster has other agents. Thread-safe. */
     boolean hasPeers() {
         return !roster.membership().others().agents().isEmpty();

@@ -42,7 +42,7 @@ final class UnsavedCopies {
                         all.stream()
                                 .filter(other -> other.isWorking() || other.isStandingBy())
                                 .map(StoreTasks::work))
-                .distinct()
+                .distinct().filter(work -> !work.isRetiring())
                 .forEach(work -> files.put(
                         work,
                         new UnsavedFiles(

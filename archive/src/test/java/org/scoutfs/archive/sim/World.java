@@ -161,16 +161,13 @@ final class World {
         return stores.stream().filter(store -> !(store instanceof TapeStore)).toList();
     }
 
-    /** Whether a store was lost before any other had copied one of its states. */
-    boolean hasStateOnlyInLostStore() throws IOException {
-        Set<CatalogState> only = new HashSet<>();
-        for (SimulatedStore store : lost) {
-            only.addAll(store.catalog().allStates());
-        }
+    /** Whether a store or its clone was lost before any other store had copied one of its states. */
+    boolean hasStateOnlyInLostPlace() throws IOException {
+        Set<CatalogState> only = new HashSet<>(published.keySet());
         for (SimulatedStore store : stores) {
             store.catalog().allStates().forEach(only::remove);
         }
-        return !prunedStates.containsAll(only);
+        return !prunedStates.containsAll(only) && (!lost.isEmpty() || stores.stream().anyMatch(store -> store.hasFreshClones));
     }
 
     boolean hasDamagedState() {

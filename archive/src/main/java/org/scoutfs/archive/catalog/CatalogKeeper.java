@@ -192,7 +192,8 @@ public final class CatalogKeeper implements AutoCloseable {
             }
             return Read.INCOMPLETE;
         } finally {
-            updateCosts(start);
+            // The costs change only with a state, or else an idle agent would write its status for each read.
+            nanos += clock.nanoTime() - start;
         }
     }
 

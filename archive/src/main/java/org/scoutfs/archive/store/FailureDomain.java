@@ -51,9 +51,13 @@ public record FailureDomain(String name) {
         }
     }
 
-    /** Returns the domain of a file or directory, which need not exist. */
+    /**
+     * Returns the domain of a file or directory, which need not exist. That of a pipe or a device is unknown, since its
+     * bytes are not in the file system that has its name.
+     */
     public static FailureDomain of(Path path) {
-        return ofPlace(NameText.of(withoutLinks(path)));
+        boolean special = Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path);
+        return special ? UNKNOWN : ofPlace(NameText.of(withoutLinks(path)));
     }
 
     /** Resolves the symbolic links in the part of a path that exists. */

@@ -127,6 +127,12 @@ class LastingCopiesTest {
                 .isEqualTo(same);
     }
 
+    /** A key that is typed at the console, or piped into {@code store confirm-key}, comes through a name in /dev. */
+    @Test
+    void aDeviceIsNotInMemoryAlthoughItsNameIs() {
+        assertThat(FailureDomain.of(Path.of("/dev/null"))).isNotEqualTo(FailureDomain.MEMORY);
+    }
+
     @Test
     void aRuleThatNamesOneStoreIsADecision() throws Exception {
         f.run(() -> {

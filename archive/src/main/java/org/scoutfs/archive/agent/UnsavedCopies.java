@@ -42,7 +42,8 @@ final class UnsavedCopies {
                         all.stream()
                                 .filter(other -> other.isWorking() || other.isStandingBy())
                                 .map(StoreTasks::work))
-                .distinct().filter(work -> !work.isRetiring())
+                .distinct()
+                .filter(work -> !work.isRetiring())
                 .forEach(work -> files.put(
                         work,
                         new UnsavedFiles(

@@ -52,6 +52,9 @@ public final class Schedule {
         nextSeconds = now + LOOK_SECONDS;
         ArchiveSettings settings = ArchiveSettings.read(volume);
         List<ArchiveStore> stores = new ArrayList<>(context.stores().targets(volume));
+        if (stores.stream().noneMatch(store -> isDue(verified.getOrDefault(store, 0L), VERIFY_SECONDS, now))) {
+            return;
+        }
         stores.retainAll(context.stores().answering());
         Map<ArchiveStore, Verification.Options> due = new LinkedHashMap<>();
         boolean prunes = false;

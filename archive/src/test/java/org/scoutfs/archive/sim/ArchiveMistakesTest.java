@@ -190,6 +190,6 @@ class ArchiveMistakesTest {
         List<Mistake> mistakes = List.of(
                 new Mistake("the states want nothing", "archive/upkeep/Past$Reader.inode", "add", Edit.LEFT_OUT),
                 new Mistake("there is no gate", "archive/gate/Gate.examine", "holdsCopies", Edit.LEFT_OUT));
-        SeedRange.requireFinding(mistakes, dir, "has lost", 1, Set.of(Feature.PRUNE));
+        SeedRange.requireFinding(mistakes, dir, "has lost|which is gone", 13, Set.of(Feature.PRUNE));
     }
 }

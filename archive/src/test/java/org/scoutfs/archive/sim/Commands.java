@@ -200,7 +200,8 @@ final class Commands {
                             store.everDamaged
                                     || process.isFaultIn(process.said())
                                     || lacksSources
-                                    || verifier.counts().damaged() == 0 && (world.hasStateOnlyInLostPlace() || isDamageIn(process.said())),
+                                    || verifier.counts().damaged() == 0
+                                            && (world.hasStateOnlyInLostPlace() || isDamageIn(process.said())),
                             "verify finds damage in the sound %s: %s",
                             store,
                             process.said());

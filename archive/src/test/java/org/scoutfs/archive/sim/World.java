@@ -167,7 +167,8 @@ final class World {
         for (SimulatedStore store : stores) {
             store.catalog().allStates().forEach(only::remove);
         }
-        return !prunedStates.containsAll(only) && (!lost.isEmpty() || stores.stream().anyMatch(store -> store.hasFreshClones));
+        return !prunedStates.containsAll(only)
+                && (!lost.isEmpty() || stores.stream().anyMatch(store -> store.hasFreshClones));
     }
 
     boolean hasDamagedState() {

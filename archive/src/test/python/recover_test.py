@@ -20,7 +20,7 @@ TOP = Path.cwd()
 AGED = TOP / "stores-7cac3497/site/new"
 SUMS = TOP / "stores-7cac3497.sha256"
 # Its table has moved, repaired and inherited copies.
-NINE = TOP / "table-8429abb8/packed"
+NINE = TOP / "table-1a53b49a/packed"
 parse_records = recover.parse_records
 
 
@@ -57,22 +57,22 @@ class RecoverTest(unittest.TestCase):
             self.assertEqual((code, wrong_files(out, listed)), (0, []), f"{store} {head}: {said}")
 
     def test_reads_the_past_of_version_9_with_and_without_its_table(self) -> None:
-        self.require_kept_states("table-8429abb8", NINE.with_name("loose"))
+        self.require_kept_states("table-1a53b49a", NINE.with_name("loose"))
         for lost in "", "table", "table tables":
             store = shutil.copytree(NINE, new_directory() / "packed")
             remove(store, *lost.split())
-            self.require_kept_states("table-8429abb8", store)
+            self.require_kept_states("table-1a53b49a", store)
 
     def test_needs_no_index_of_a_pack_while_it_has_the_table(self) -> None:
         with mock.patch("recover.Finder.index_rows", side_effect=AssertionError):
-            self.require_kept_states("table-8429abb8", NINE)
+            self.require_kept_states("table-1a53b49a", NINE)
 
     def test_names_a_damaged_table_and_does_without_it(self) -> None:
         store, out = shutil.copytree(NINE, new_directory() / "store"), new_directory()
         for file in store.glob("table/*"):
             file.write_bytes(b"damaged")
         code, said = run(store, "extract", out)
-        self.assertEqual((code, wrong_files(out, TOP / "table-8429abb8.sha256")), (1, []))
+        self.assertEqual((code, wrong_files(out, TOP / "table-1a53b49a.sha256")), (1, []))
         self.assertIn("table/", said)
 
     def test_reads_the_past_during_and_after_a_migration(self) -> None:
@@ -142,7 +142,7 @@ class RecoverTest(unittest.TestCase):
 
     def test_goes_on_after_damage_and_never_hides_it(self) -> None:
         self.damage_each_object(AGED, SUMS)
-        self.damage_each_object(NINE, TOP / "table-8429abb8.sha256")
+        self.damage_each_object(NINE, TOP / "table-1a53b49a.sha256")
 
     def damage_each_object(self, original: Path, sums: Path) -> None:
         store = shutil.copytree(original, new_directory() / "store")

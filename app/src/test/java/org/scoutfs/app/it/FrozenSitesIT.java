@@ -257,7 +257,7 @@ class FrozenSitesIT {
 
     @Test
     void storesNineWithATableAndACondemnedPack() throws Exception {
-        unpack("table-8429abb8");
+        unpack("table-1a53b49a");
         store("packed", 9);
         store("loose", 9);
         deleted = List.of("inherited/removed", "removed", "dir/3");

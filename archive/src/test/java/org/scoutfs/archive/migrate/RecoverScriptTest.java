@@ -18,11 +18,11 @@ class RecoverScriptTest {
     @Test
     void readsEarlierStoresAndSurvivesDamage(@TempDir Path dir) throws Exception {
         Needs.programs("python3", "sha256sum", "age");
-        for (String site : List.of("site-a76c0c22", "stores-7cac3497", "release-c4b7f929-v2", "table-8429abb8")) {
+        for (String site : List.of("site-a76c0c22", "stores-7cac3497", "release-c4b7f929-v2", "table-1a53b49a")) {
             StoredVolumes.unpack(site + ".tar.xz", Files.createDirectory(dir.resolve(site)));
         }
         for (String list : List.of(
-                "site-a76c0c22.sha256", "stores-7cac3497.sha256", "table-8429abb8.sha256", "table-8429abb8.states")) {
+                "site-a76c0c22.sha256", "stores-7cac3497.sha256", "table-1a53b49a.sha256", "table-1a53b49a.states")) {
             StoredVolumes.copy(list, dir);
         }
         for (String name : List.of("mixed-f48882aa/packed", "retired-7ff9044d/third", "thinned-7ff9044d/sealed")) {

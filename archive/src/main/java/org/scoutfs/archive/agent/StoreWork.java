@@ -11,6 +11,7 @@ import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.History;
@@ -75,6 +76,8 @@ final class StoreWork implements AutoCloseable {
     private final AtomicLong term = new AtomicLong();
     private volatile boolean failing;
     private volatile long copiedSettings;
+
+    private volatile boolean isEndedSinceOpened;
     private long nextReviewNanos;
     private long nextCleanNanos;
     private long nextKitNanos;
@@ -152,7 +155,7 @@ final class StoreWork implements AutoCloseable {
 
     /** Whether the store gets no new copies. Thread-safe. */
     boolean isRetiring() {
-        return stores.isRetiring(store);
+        return stores.isRetiring(store) || isEndedSinceOpened;
     }
 
     /** Whether the roster has other agents. Thread-safe. */
@@ -223,6 +226,9 @@ final class StoreWork implements AutoCloseable {
             return false;
         }
         if (!history.isBegun()) {
+            // A retire changes the settings, and then waits only for an agent that already has the lock.
+            KnownStore known = ArchiveSettings.read(volume).store(store.id());
+            isEndedSinceOpened = known != null && known.state().isEnded();
             begin();
         }
         return true;
@@ -348,7 +354,7 @@ final class StoreWork implements AutoCloseable {
             }
             // Do not check the saved position of a retiring store: retire removes it a moment before it changes the
             // store's owner.
-            if (!stores.isRetiring(store)) {
+            if (!isRetiring()) {
                 history.checkPosition();
             }
         }
@@ -363,7 +369,7 @@ final class StoreWork implements AutoCloseable {
         }
         // Skip a retiring store. It keeps its position in the index of changes, so that archiving continues there if
         // retiring is cancelled.
-        return stores.isRetiring(store) ? 0 : archiver.pass(flush);
+        return isRetiring() ? 0 : archiver.pass(flush);
     }
 
     private void checkOwner() throws IOException {

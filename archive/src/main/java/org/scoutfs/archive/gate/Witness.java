@@ -32,6 +32,7 @@ import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.record.OfflineContents;
+import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
@@ -346,7 +347,8 @@ public final class Witness {
                                 && isLatest(version, all));
         return records.isEmpty() && !mayCome || !tree.has(version.ino)
                 ? Optional.empty()
-                : Optional.of(new Claim("a kept state", records, !records.isEmpty() && !state.thinned()));
+                : Optional.of(new Claim(
+                        "a kept state", records, !records.isEmpty() && !state.thinned() && !expected.isDropped(state)));
     }
 
     private void askFiles(long store, List<Version> versions, Map<Version, List<Claim>> claims) throws FsException {
@@ -427,8 +429,8 @@ public final class Witness {
         ChangeIndex index = new ChangeIndex(files, ChangeIndex.START);
         for (List<Long> inos = index.nextInos(); !inos.isEmpty(); inos = index.nextInos()) {
             List<FileFacts> found = files.indexes().facts(inos, false, (_, _) -> {});
-            if (found.size() < inos.size()) {
-                // A file without a name cannot be asked, and its copy may be in any pack.
+            if (found.size() < inos.size() || found.stream().anyMatch(file -> awaitsRecord(file, store))) {
+                // A file without a name cannot be asked, and an agent may hang between a pack and its records.
                 return _ -> true;
             }
             for (FileFacts file : found) {
@@ -436,6 +438,15 @@ public final class Witness {
             }
         }
         return packs::contains;
+    }
+
+    private static boolean awaitsRecord(FileFacts file, ArchiveStore store) {
+        VolumeFile.State state = VolumeFile.State.of(file);
+        ArchiveRecord record = ArchiveRecord.of(file, store);
+        return state.size() > 0
+                && state.offline() == 0
+                && (record == null || !record.covers(state))
+                && !Exclusion.isMarked(file, store.id());
     }
 
     private static void addPacks(ArchiveStore store, Map<ArchiveRecord, Boolean> records, Set<String> packs)

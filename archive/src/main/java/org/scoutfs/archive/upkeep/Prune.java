@@ -421,6 +421,10 @@ public final class Prune {
             remark(store, result, givesUpLatest);
             running = null;
             return result;
+        } catch (IOException e) {
+            // What a prune misses after it has lost its lock, another one has removed.
+            store.checkLocks();
+            throw e;
         }
     }
 

@@ -25,7 +25,7 @@ import org.scoutfs.error.Reason;
  */
 public final class Schedule {
     private static final long VERIFY_SECONDS = TimeUnit.DAYS.toSeconds(1);
-    private static final long LOOK_SECONDS = TimeUnit.HOURS.toSeconds(1);
+    private static final long RETRY_SECONDS = TimeUnit.HOURS.toSeconds(1);
     private static final long PRUNE_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
     private final ArchiveContext context;
@@ -35,27 +35,21 @@ public final class Schedule {
 
     private long pruned;
 
-    /** The Unix time of the next look at the stores. What has failed is tried again after an hour. */
-    private long nextSeconds;
-
     public Schedule(ArchiveContext context) {
         this.context = context;
     }
 
-    /** Does what is due. */
+    /** Does what is due. It sends no request while nothing may be. */
     public void step() throws FsException, IOException, InterruptedException {
         Volume volume = context.volume();
         long now = context.nowSeconds();
-        if (now < nextSeconds && nextSeconds - now <= LOOK_SECONDS) {
-            return;
-        }
-        nextSeconds = now + LOOK_SECONDS;
+
         ArchiveSettings settings = ArchiveSettings.read(volume);
         List<ArchiveStore> stores = new ArrayList<>(context.stores().targets(volume));
         if (stores.stream().noneMatch(store -> isDue(verified.getOrDefault(store, 0L), VERIFY_SECONDS, now))) {
             return;
         }
-        stores.retainAll(context.stores().answering());
+        boolean allAnswer = !stores.retainAll(context.stores().answering());
         Map<ArchiveStore, Verification.Options> due = new LinkedHashMap<>();
         boolean prunes = false;
         for (ArchiveStore store : stores) {
@@ -76,7 +70,7 @@ public final class Schedule {
             verify(due);
         }
         // A prune that has failed is tried again each day.
-        if (prunes && KeepPast.letsAgentsPrune(settings) && isDue(pruned, VERIFY_SECONDS, now)) {
+        if (prunes && allAnswer && KeepPast.letsAgentsPrune(settings) && isDue(pruned, VERIFY_SECONDS, now)) {
             pruned = now;
             Prune.ofAgent(context)
                     .run(stores)
@@ -104,7 +98,7 @@ public final class Schedule {
             @Override
             public void failed(ArchiveStore store, IOException why) throws IOException {
                 Verification.requireRunning(context);
-                verified.remove(store);
+                verified.put(store, context.nowSeconds() - VERIFY_SECONDS + RETRY_SECONDS);
                 context.log().problem("cannot verify " + store.location() + ", will try again: " + Reason.of(why));
             }
         });

@@ -71,8 +71,11 @@ class RecoverTest(unittest.TestCase):
         store, out = shutil.copytree(NINE, new_directory() / "store"), new_directory()
         for file in store.glob("table/*"):
             file.write_bytes(b"damaged")
-        code, said = run(store, "extract", out)
-        self.assertEqual((code, wrong_files(out, TOP / "table-1a53b49a.sha256")), (1, []))
+        head, _, sums = (TOP / "table-1a53b49a.states").read_text().split("\n# ")[0].partition("\n")
+        listed = new_directory() / "sums"
+        listed.write_text(sums)
+        code, said = run(store, "extract", out, "--at", "@" + head.split()[1])
+        self.assertEqual((code, wrong_files(out, listed)), (1, []))
         self.assertIn("table/", said)
 
     def test_reads_the_past_during_and_after_a_migration(self) -> None:

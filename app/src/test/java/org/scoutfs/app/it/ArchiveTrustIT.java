@@ -89,7 +89,8 @@ class ArchiveTrustIT {
 
         assertThat(agent.succeed(120, "run", "--once")).contains("a new history begins");
 
-        assertThat(agent.succeed(120, "verify", "--all")).contains("verified 62 objects", "present version 0");
+        assertThat(agent.succeed(120, "verify", "--all"))
+                .contains("verified 61 objects", "present version 0", "need: sound 1,");
         assertThat(restore("/new1")).isEqualTo(new Programs.Result(0, "new 1\n"));
         assertThat(restore("/abandoned").exitCode()).isOne();
         assertThat(Programs.scoutfs("archive", "log", "--store", agent.store().toString(), "/abandoned"))

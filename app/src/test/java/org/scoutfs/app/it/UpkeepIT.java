@@ -10,10 +10,12 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.LocalTimes;
@@ -38,6 +41,7 @@ import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.upkeep.Schedule;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.host.Host;
 
 /**
@@ -232,7 +236,7 @@ class UpkeepIT {
         return next;
     }
 
-    private void passDays(long days) throws IOException {
+    private void passDays(long days) throws Exception {
         for (Path copy : filesBelow(store.resolve("objects"))) {
             Instant written = Files.getLastModifiedTime(copy).toInstant();
             Files.setLastModifiedTime(copy, FileTime.from(written.minus(Duration.ofDays(days))));
@@ -246,12 +250,28 @@ class UpkeepIT {
                             .replaceAll(since -> Long.toString(Long.parseLong(since.group()) - days * DAY)));
         }
         try (ArchiveStore open = ArchiveStore.open(store, 1)) {
+            if (Files.exists(list)) {
+                vouchFor(list, open);
+            }
             long first =
                     Objects.requireNonNull(VerifyState.read(open.storage())).firstSeconds();
             VerifyState.begunAt(first - days * DAY).write(open.storage());
             PruneState last = PruneState.read(open.storage());
             long done = Math.max(0, last.doneSeconds() - days * DAY);
             new PruneState(done, done, "", last.condemned()).write(open.storage());
+        }
+    }
+
+    /** Prune believes a list of condemned objects only if the volume has its checksum. */
+    private void vouchFor(Path list, ArchiveStore open) throws Exception {
+        String name = CatalogKeeper.ROOT_MARKS + "condemned." + HexFormat.of().toHexDigits(open.id());
+        byte[] sum = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(list));
+        try (Volume mounted = new MountedVolume(root.toString());
+                VolumeFile top = mounted.open(Volume.ROOT, Volume.Access.READ)) {
+            mounted.setRootMark(
+                    name,
+                    Objects.requireNonNull(top.record(name))
+                            .replaceAll(" .*", " " + HexFormat.of().formatHex(sum)));
         }
     }
 

@@ -29,6 +29,7 @@ import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
 import org.scoutfs.archive.report.LocalTimes;
+import org.scoutfs.archive.roster.Roster;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -155,12 +156,14 @@ public final class Prune {
      * What the sweeps of all stores share.
      *
      * @param keptSeconds the Unix time after which the volume keeps its past
+     * @param namedSeconds a later copy may be named by a state that a running agent has read, and not yet published
      */
     record Plan(
             Options options,
             ArchiveSettings settings,
             long now,
             long keptSeconds,
+            long namedSeconds,
             Past past,
             HistoryId history,
             Witness witness) {
@@ -291,6 +294,7 @@ public final class Prune {
     }
 
     private Map<ArchiveStore, Result> decideAndSweep() throws FsException, IOException {
+        boolean agentRuns = !Roster.read(volume).agents().isEmpty();
         Past past = new Past(volume, all, host, now);
         CatalogState latest = past.latest();
         Plan plan = new Plan(
@@ -298,6 +302,7 @@ public final class Prune {
                 withHorizons(ArchiveSettings.read(volume)),
                 now,
                 now - keepPast,
+                latest == null || options.discardsPast || !agentRuns ? Long.MAX_VALUE : latest.unixSeconds() - 1,
                 past,
                 latest == null ? new HistoryId(0, 0) : latest.history(),
                 new Witness(volume, all, host));

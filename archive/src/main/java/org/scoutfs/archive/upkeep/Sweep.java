@@ -385,7 +385,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
 
     @Override
     public long cutOff() {
-        return Math.min(plan.cutOff(store), plan.now() - options.minAgeSeconds());
+        return Math.min(plan.namedSeconds(), Math.min(plan.cutOff(store), plan.now() - options.minAgeSeconds()));
     }
 
     @Override

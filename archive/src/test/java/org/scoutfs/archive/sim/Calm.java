@@ -165,6 +165,8 @@ final class Calm {
     private void repair() throws Exception {
         awaitRecords();
         stopAgents();
+        // A prune that was killed has left its short keep-past, and expired states are not verified.
+        life.change(Pruning.keep(Pruning.LONG_SECONDS, world.seconds()));
         life.cluster.run(life.programs::sync);
         for (SimulatedStore store : world.stores) {
             long damaged = damagedStates(store) + damagedCopies(store, false);

@@ -460,8 +460,14 @@ sealed class SimulatedStore permits TapeStore {
         return direct == null || direct.publicKey().isEmpty() ? stored : AgeChunks.plainBytes(stored);
     }
 
-    /** Counts a read. Encryption may add 128 KiB to each, which does not count. */
+    /**
+     * Counts a read, unless it is of the agents' upkeep, which has its own budget. Encryption may add 128 KiB to each,
+     * which does not count.
+     */
     void fetched(long bytes) {
+        if (Thread.currentThread().getName().startsWith("archive-upkeep")) {
+            return;
+        }
         fetchedBytes += direct.publicKey().isEmpty() ? bytes : Math.max(0, plainBytes(bytes) - (128 << 10));
         fetchedUntil.put(world.nanos.getAsLong(), fetchedBytes);
     }

@@ -189,6 +189,8 @@ final class Commands {
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
         long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
+            // A store may lack recent states that another one has, but a wrong clock hides that they are recent.
+            boolean isBehindUnseen = world.has(Feature.CLOCK_JUMPS) && store.isBehind();
             Findings verifier = TestUpkeep.verify(
                     context, context.stores().store(store.direct().id()), new Verification.Options(repair, true, null));
             if (verifier.damaged() > 0) {
@@ -201,7 +203,9 @@ final class Commands {
                                     || process.isFaultIn(process.said())
                                     || lacksSources
                                     || verifier.counts().damaged() == 0
-                                            && (world.hasStateOnlyInLostPlace() || isDamageIn(process.said())),
+                                            && (world.hasStateOnlyInLostPlace()
+                                                    || isDamageIn(process.said())
+                                                    || isBehindUnseen),
                             "verify finds damage in the sound %s: %s",
                             store,
                             process.said());
@@ -290,6 +294,7 @@ final class Commands {
                     result.failed() == 0
                             || store.everDamaged
                             || world.hasDamagedState()
+                            || world.hasStateOnlyInLostPlace()
                             || process.isFaultIn(process.said()),
                     "retire fails: %s",
                     process.said());

@@ -146,6 +146,7 @@ sealed class SimulatedStore permits TapeStore {
     private final Map<ObjectName, String> damagedIn = new HashMap<>();
 
     private final Set<String> damagedSegments = new TreeSet<>();
+    private final Set<CatalogState> everHad = new HashSet<>();
     private final Set<Long> withLostObjects = new HashSet<>();
     private final ArchiveStore direct;
 
@@ -163,6 +164,11 @@ sealed class SimulatedStore permits TapeStore {
 
     /** The states whose contents such a prune may have deleted. */
     private final Set<CatalogState> discarded = new HashSet<>();
+
+    /** A state that an agent had read before the last such prune, and has published after it, is given up too. */
+    private long discardedSeconds;
+
+    private Set<CatalogState> publishedBeforeDiscard = Set.of();
 
     /** @param directory null for a store in memory */
     SimulatedStore(World world, int id, long fsid, @Nullable Path directory) throws IOException {
@@ -298,6 +304,9 @@ sealed class SimulatedStore permits TapeStore {
         wrong.changed(object, objects);
         CatalogState state = CatalogState.parse(object);
         damagedSegments.remove(object);
+        if (state != null) {
+            everHad.add(state);
+        }
         if (isContents(object) || object.startsWith(Table.FOLDER)) {
             copies.clear();
         } else if (state != null
@@ -311,6 +320,8 @@ sealed class SimulatedStore permits TapeStore {
     void endDiscard(ProcessLife process) {
         if (discarding == process) {
             discarded.addAll(discardable(process));
+            discardedSeconds = world.seconds();
+            publishedBeforeDiscard = Set.copyOf(world.published.keySet());
             discarding = null;
         }
     }
@@ -326,6 +337,9 @@ sealed class SimulatedStore permits TapeStore {
             endDiscard(discarding);
         }
         return discarded.contains(state)
+                || state.unixSeconds() < discardedSeconds
+                        && !publishedBeforeDiscard.contains(state)
+                        && !world.misdated.contains(state)
                 || discarding != null && discardable(discarding).contains(state);
     }
 
@@ -556,6 +570,11 @@ sealed class SimulatedStore permits TapeStore {
 
     boolean wasDamaged(CatalogState state) throws IOException {
         return !damagedSegments.isEmpty() && segments(state).stream().anyMatch(damagedSegments::contains);
+    }
+
+    /** Whether another store has a state that this one has never had. */
+    boolean isBehind() {
+        return world.stores.stream().anyMatch(other -> !everHad.containsAll(other.everHad));
     }
 
     boolean hasDamagedSegment() {

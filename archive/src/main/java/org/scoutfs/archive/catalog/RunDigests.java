@@ -21,7 +21,7 @@ final class RunDigests {
         MessageDigest sha256 = Digests.sha256();
         sha256.update(ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(record.ino())
-                .putLong(record.kind().hashCode())
+                .putLong(record.kind().name().hashCode())
                 .putLong(record.part())
                 .flip());
         ByteBuffer digest = ByteBuffer.wrap(sha256.digest(record.value()));

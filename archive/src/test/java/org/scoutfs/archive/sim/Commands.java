@@ -230,7 +230,9 @@ final class Commands {
             keep(process, pruning.discards() ? Pruning.LONG_SECONDS : pruning.keepSeconds());
             for (SimulatedStore store : pruning.dryRun() ? List.<SimulatedStore>of() : stores) {
                 store.hasUnfinishedPrune = true;
-                store.discarding = pruning.discards() ? process : store.discarding;
+                if (pruning.discards()) {
+                    store.beginDiscard(process);
+                }
             }
             try {
                 Map<ArchiveStore, Prune.Result> all = new Prune(context, pruning.options())

@@ -165,7 +165,9 @@ sealed class SimulatedStore permits TapeStore {
     /** The states whose contents such a prune may have deleted. */
     private final Set<CatalogState> discarded = new HashSet<>();
 
-    /** A state that an agent had read before the last such prune, and has published after it, is given up too. */
+    /**
+     * A state that an agent had read before the last such prune, and has published after its start, is given up too.
+     */
     private long discardedSeconds;
 
     private Set<CatalogState> publishedBeforeDiscard = Set.of();
@@ -316,12 +318,27 @@ sealed class SimulatedStore permits TapeStore {
         }
     }
 
+    void beginDiscard(ProcessLife process) {
+        if (discarding != null) {
+            endDiscard(discarding);
+        }
+        world.published.keySet().stream().filter(this::wasLate).forEach(discarded::add);
+        discarding = process;
+        publishedBeforeDiscard = Set.copyOf(world.published.keySet());
+    }
+
+    private boolean wasLate(CatalogState state) {
+        return state.unixSeconds() < discardedSeconds
+                && !publishedBeforeDiscard.contains(state)
+                && !world.misdated.contains(state);
+    }
+
     /** Notes which states a prune that has ended may have given up: all but the latest, unless the store was full. */
     void endDiscard(ProcessLife process) {
         if (discarding == process) {
             discarded.addAll(discardable(process));
             discardedSeconds = world.seconds();
-            publishedBeforeDiscard = Set.copyOf(world.published.keySet());
+
             discarding = null;
         }
     }
@@ -337,9 +354,7 @@ sealed class SimulatedStore permits TapeStore {
             endDiscard(discarding);
         }
         return discarded.contains(state)
-                || state.unixSeconds() < discardedSeconds
-                        && !publishedBeforeDiscard.contains(state)
-                        && !world.misdated.contains(state)
+                || wasLate(state)
                 || discarding != null && discardable(discarding).contains(state);
     }
 

@@ -10,10 +10,10 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ final class FormerLists {
     private final List<String> places = new ArrayList<>();
 
     /** The packs that have a list. */
-    private final SortedSet<String> moved = new TreeSet<>();
+    private final NavigableSet<String> moved = new TreeSet<>();
 
     /** The notes of an inherited catalog name contents, and the store's own name objects. */
     private final Set<String> givenUp = new HashSet<>();

@@ -144,9 +144,9 @@ public final class HistoryAnswers {
         }
         away = absent;
         found.removeIf(one -> one.states.isEmpty());
-        found.sort(Comparator.comparing((Found one) -> one.states.getLast().seq())
+        found.sort(Comparator.comparingLong((Found one) -> one.states.getLast().seq())
                 .reversed()
-                .thenComparing(one -> -one.states.size())
+                .thenComparingInt(one -> -one.states.size())
                 .thenComparing(one -> one.store.storage().isRemote()));
         return found;
     }

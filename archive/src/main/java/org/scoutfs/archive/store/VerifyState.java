@@ -113,7 +113,8 @@ public record VerifyState(
         if (complete == null || reading == null) {
             return complete == null ? firstSeconds : complete.beganSeconds;
         }
-        double done = Math.min(1, (reading.bytes + reading.cold) / Math.max(1.0, complete.bytes + complete.cold));
+        double done = Math.min(
+                1, (double) (reading.bytes + reading.cold) / (double) Math.max(1, complete.bytes + complete.cold));
         return complete.beganSeconds + Math.round(done * (double) (reading.beganSeconds - complete.beganSeconds));
     }
 

@@ -61,6 +61,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
             copier.catchUp(following(), _ -> {});
             all = own.allStates();
         }
+        past.found(all);
         Set<CatalogState> lacking = lacking(kept, all);
         CatalogState latest =
                 Catalog.latest(all.stream().filter(state -> !state.thinned()).toList());

@@ -11,6 +11,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -359,6 +360,15 @@ public final class Past {
                 && (latest == null
                         || damaged.containsKey(latest)
                         || missing.getOrDefault(mark.history(), new BitSet()).length() > latest.number());
+    }
+
+    /** Stops missing the states that a store has got since it was listed. */
+    void found(List<CatalogState> states) {
+        states.stream()
+                .filter(state -> missing.containsKey(state.history()))
+                .forEach(state ->
+                        Objects.requireNonNull(missing.get(state.history())).clear(state.number()));
+        missing.values().removeIf(BitSet::isEmpty);
     }
 
     /** Gives up the states that are missing or damaged. Those that are only cold, or of a later format, stay. */

@@ -229,7 +229,10 @@ public final class Prune {
         boolean[] hasFormer = {false};
         for (String folder :
                 store.version() == ArchiveStore.VERSION ? FormerVersions.load().folders() : List.<String>of()) {
-            store.storage().forEach(folder, _ -> !(hasFormer[0] = true));
+            store.storage().forEach(folder, _ -> {
+                hasFormer[0] = true;
+                return false;
+            });
         }
         store.raiseVersion();
         if (hasFormer[0]) {

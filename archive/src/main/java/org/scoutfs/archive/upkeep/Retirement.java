@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -45,6 +46,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.ShownText;
 
@@ -125,11 +127,19 @@ public final class Retirement {
                     transfer.copies, transfer.bytes, past.after(cutOff).size(), transfer.failed + lostStates);
             if (result.failed == 0) {
                 requireSameStores();
+                copyLastStates();
                 setStoreState(KnownStore.State.RETIRED);
                 Handover.takeFromVolume(volume, store);
+                copyLastStates();
             }
             return result;
         }
+    }
+
+    /** An agent may write states into the store for as long as the volume owns it. */
+    private void copyLastStates() throws IOException {
+        Host host = context.stores().host();
+        new CatalogCopier(Catalog.of(heir, host)).catchUp(List.of(Catalog.of(store, host)), log::problem);
     }
 
     /** A store that is only lent to the volume has none of its states, but one that awaits its adoption may. */

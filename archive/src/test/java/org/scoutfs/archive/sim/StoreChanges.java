@@ -67,7 +67,10 @@ final class StoreChanges {
             life.finish(life.commands.retire(store, store.heir));
         }
         if (!isRetired(store)) {
-            world.require(store.everDamaged || world.hasDamagedState(), "%s is not retired", store);
+            world.require(
+                    store.everDamaged || world.hasDamagedState() || world.hasStateOnlyInLostPlace(),
+                    "%s is not retired",
+                    store);
             setState(store, KnownStore.State.ACTIVE);
             store.heir = null;
             store.addedNanos = world.nanos.getAsLong();

@@ -50,7 +50,10 @@ public final class Table {
 
     private static final Pattern NAME = Pattern.compile(FOLDER + "(\\p{XDigit}{8})-(\\p{XDigit}{16})");
     private static final MergeRule RULE = new MergeRule(4);
-    private static final int MAX_ATTEMPTS = 10;
+
+    /** An attempt to add rows fails only if another process has added some, which a busy one does again and again. */
+    private static final int MAX_ATTEMPTS = 100;
+
     private static final int CACHED_BLOCKS = 16;
     private static final int READ_AHEAD_BYTES = 1 << 20;
     private static final long MEMORY_BYTES = 16 << 20;

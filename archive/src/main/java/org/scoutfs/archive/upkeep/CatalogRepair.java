@@ -171,8 +171,11 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         missing.forEach((history, numbers) -> numbers.andNot(past.dropped(history)));
         lacking.forEach(state ->
                 missing.computeIfAbsent(state.history(), _ -> new BitSet()).set(state.number()));
-        awaited.forEach(
-                state -> missing.getOrDefault(state.history(), new BitSet()).clear(state.number()));
+        // A state that the store expects, and that no other one has, is lost.
+        awaited.stream()
+                .filter(past.after(cutOff)::contains)
+                .forEach(state ->
+                        missing.getOrDefault(state.history(), new BitSet()).clear(state.number()));
         missing.values().removeIf(BitSet::isEmpty);
         return missing;
     }

@@ -168,7 +168,9 @@ final class World {
             store.catalog().allStates().forEach(only::remove);
         }
         return !prunedStates.containsAll(only)
-                && (!lost.isEmpty() || stores.stream().anyMatch(store -> store.hasFreshClones));
+                && (!lost.isEmpty()
+                        || events.containsKey(Event.VIEW_FRESH_CLONE)
+                        || events.containsKey(Event.VIEW_OLD_CLONE));
     }
 
     boolean hasDamagedState() {

@@ -185,10 +185,11 @@ class LeaderScrubIT {
     }
 
     private static Path awaitLeader(List<Path> candidates) {
+        // Other tests have mounts too, some with names that are not UTF-8.
         Callable<Optional<Path>> leader = () -> MountFacts.all(MountFacts.RUN).stream()
                 .filter(MountFacts::isLeader)
-                .map(mount -> Path.of(mount.mountPoint()))
-                .filter(candidates::contains)
+                .flatMap(mount ->
+                        candidates.stream().filter(place -> place.toString().equals(mount.mountPoint())))
                 .findFirst();
         return await().atMost(Duration.ofMinutes(2))
                 .until(leader, Optional::isPresent)

@@ -151,6 +151,10 @@ public final class Stamps {
     private @Nullable Stamp replace(Stamp former, int agent, boolean newTerm, boolean endsDispute)
             throws FsException, IOException {
         List<String> before = store.stamps().listFrom(newTerm ? 0 : former.number());
+        // A clone may have taken the place of the store since it was checked. A stamp would make it the store.
+        if (!endsDispute && StoreStamps.highest(before) < former.number() && !StoreHistory.isRebuilt(store.storage())) {
+            return null;
+        }
         // The time keeps the numbers rising even for a copy that lacks the later stamps, after the volume went back.
         long number = Math.max(
                 Math.max(former.number(), StoreStamps.highest(before)) + 1,

@@ -157,6 +157,10 @@ final class RosterSite implements AutoCloseable {
         /** Runs after each step of an upload of contents into the store A, with the name of that step. */
         UploadStep afterUpload = _ -> {};
 
+        /** What the host finds at the place of the store A from its next listing on; null if that stays. */
+        @Nullable
+        Path seenAtNextListing;
+
         private final String name;
         private final StringWriter lines = new StringWriter();
         private final AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
@@ -244,6 +248,10 @@ final class RosterSite implements AutoCloseable {
             TestUpkeep.prune(TestContexts.of(volume(), List.of(store), node.host, log), store, TestUpkeep.now());
         }
 
+        void stamp() throws Exception {
+            Stamp _ = new Stamps(volume(), open("tape"), node.host).write(0, false);
+        }
+
         void accept() throws Exception {
             new Stamps(volume(), open("tape"), node.host).accept();
         }
@@ -281,6 +289,10 @@ final class RosterSite implements AutoCloseable {
                 String call = method.getName();
                 if (List.of(method.getExceptionTypes()).contains(IOException.class)) {
                     awaitThaw();
+                }
+                if (call.startsWith("forEach") && seenAtNextListing != null) {
+                    sees(seenAtNextListing);
+                    seenAtNextListing = null;
                 }
                 if (call.matches("create|put|delete|tryLock")) {
                     write(store, arguments[0].toString());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.roster.RosterSite.A;
 import static org.scoutfs.archive.roster.RosterSite.B;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,6 +183,21 @@ class RosterTest {
             v.awaitReleased(file);
             first.prune();
             first.read(file);
+        });
+    }
+
+    @Test
+    void aCloneThatComesJustAfterTheCheckGetsNoStamp() throws Exception {
+        site.run(() -> {
+            first.stamp();
+            Path clone = site.copy();
+            first.stamp();
+            second.seenAtNextListing = clone;
+
+            assertThatThrownBy(second::stamp).isInstanceOf(IOException.class);
+
+            assertThat(second.written).isEmpty();
+            first.stamp();
         });
     }
 

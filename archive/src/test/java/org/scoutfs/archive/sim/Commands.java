@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreSet;
@@ -189,10 +190,10 @@ final class Commands {
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
         long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
-            // A store may lack recent states that another one has, but a wrong clock hides that they are recent.
-            boolean isBehindUnseen = world.has(Feature.CLOCK_JUMPS) && store.isBehind();
+            List<CatalogState> overdue = new ArrayList<>(store.overdueStates(context.nowSeconds()));
             Findings verifier = TestUpkeep.verify(
                     context, context.stores().store(store.direct().id()), new Verification.Options(repair, true, null));
+            overdue.addAll(store.overdueStates(context.nowSeconds()));
             if (verifier.damaged() > 0) {
                 // A new store gets no copy of a file that was lost before.
                 boolean lacksSources = world.damaged && store.addedNanos != Long.MIN_VALUE;
@@ -203,9 +204,9 @@ final class Commands {
                                     || process.isFaultIn(process.said())
                                     || lacksSources
                                     || verifier.counts().damaged() == 0
-                                            && (world.hasStateOnlyInLostPlace()
-                                                    || isDamageIn(process.said())
-                                                    || isBehindUnseen),
+                                            && (World.namesMissing(process.said(), world.statesOfLostPlaces())
+                                                    || World.namesMissing(process.said(), overdue)
+                                                    || isDamageIn(process.said())),
                             "verify finds damage in the sound %s: %s",
                             store,
                             process.said());
@@ -296,7 +297,7 @@ final class Commands {
                     result.failed() == 0
                             || store.everDamaged
                             || world.hasDamagedState()
-                            || world.hasStateOnlyInLostPlace()
+                            || World.namesMissing(process.said(), world.statesOfLostPlaces())
                             || process.isFaultIn(process.said()),
                     "retire fails: %s",
                     process.said());

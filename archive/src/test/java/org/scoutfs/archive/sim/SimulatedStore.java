@@ -587,9 +587,16 @@ sealed class SimulatedStore permits TapeStore {
         return !damagedSegments.isEmpty() && segments(state).stream().anyMatch(damagedSegments::contains);
     }
 
-    /** Whether another store has a state that this one has never had. */
-    boolean isBehind() {
-        return world.stores.stream().anyMatch(other -> !everHad.containsAll(other.everHad));
+    /** Returns the states that this store has yet to get, and that a wrong clock takes for more than a minute old. */
+    List<CatalogState> overdueStates(long clockSeconds) {
+        return world.published.keySet().stream()
+                .filter(state -> !everHad.contains(state) && world.has(Feature.CLOCK_JUMPS))
+                .filter(state -> Math.abs(clockSeconds - state.unixSeconds()) >= TimeUnit.MINUTES.toSeconds(1))
+                .toList();
+    }
+
+    boolean hasEverHad(CatalogState state) {
+        return everHad.contains(state);
     }
 
     boolean hasDamagedSegment() {

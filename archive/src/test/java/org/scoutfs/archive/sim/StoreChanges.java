@@ -68,7 +68,9 @@ final class StoreChanges {
         }
         if (!isRetired(store)) {
             world.require(
-                    store.everDamaged || world.hasDamagedState() || world.hasStateOnlyInLostPlace(),
+                    store.everDamaged
+                            || world.hasDamagedState()
+                            || !world.statesOfLostPlaces().isEmpty(),
                     "%s is not retired",
                     store);
             setState(store, KnownStore.State.ACTIVE);

@@ -1,7 +1,6 @@
 package org.scoutfs.archive.sim;
 
 import com.google.errorprone.annotations.FormatMethod;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -16,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.record.ArchiveRecord;
@@ -161,16 +161,20 @@ final class World {
         return stores.stream().filter(store -> !(store instanceof TapeStore)).toList();
     }
 
-    /** Whether a store or its clone was lost before any other store had copied one of its states. */
-    boolean hasStateOnlyInLostPlace() throws IOException {
-        Set<CatalogState> only = new HashSet<>(published.keySet());
-        for (SimulatedStore store : stores) {
-            store.catalog().allStates().forEach(only::remove);
-        }
-        return !prunedStates.containsAll(only)
-                && (!lost.isEmpty()
-                        || events.containsKey(Event.VIEW_FRESH_CLONE)
-                        || events.containsKey(Event.VIEW_OLD_CLONE));
+    /** Returns the states that only a lost store or a discarded clone has ever had. */
+    List<CatalogState> statesOfLostPlaces() {
+        return published.keySet().stream()
+                .filter(state -> !prunedStates.contains(state))
+                .filter(state ->
+                        Stream.concat(stores.stream(), retired.stream()).noneMatch(store -> store.hasEverHad(state)))
+                .toList();
+    }
+
+    /** Whether a message is about missing states, and the one that it names is among these. */
+    static boolean namesMissing(String message, List<CatalogState> states) {
+        return states.stream()
+                .anyMatch(state -> message.contains("has -%08x- in its name, in %s%s"
+                        .formatted(state.number(), CatalogState.FOLDER, state.history())));
     }
 
     boolean hasDamagedState() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.longlong.Roaring64Bitmap;
 import org.scoutfs.archive.files.FileStatus;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.Copy;
@@ -38,6 +39,9 @@ final class CheckResults {
     private final boolean dryRun;
     private volatile boolean checking;
 
+    /** The files whose last check has failed. To check them again is no progress, or writers would wait forever. */
+    private final Roaring64Bitmap failed = new Roaring64Bitmap();
+
     CheckResults(ArchiveContext context, Holds holds, Refusals refusals, boolean dryRun) {
         this.context = context;
         this.volume = context.volume();
@@ -47,7 +51,7 @@ final class CheckResults {
         this.dryRun = dryRun;
     }
 
-    /** Whether a check is running. Thread-safe. */
+    /** Whether a check is running that may lead to a release. Thread-safe. */
     boolean isChecking() {
         return checking;
     }
@@ -68,8 +72,8 @@ final class CheckResults {
     }
 
     /** Waits for the check whose turn has come, if it was started ahead. */
-    void await(Ahead<CopyCheck> ahead, int index) throws IOException {
-        checking = true;
+    void await(Ahead<CopyCheck> ahead, int index, CopyCheck check) throws IOException {
+        checking = check.batch.stream().anyMatch(file -> !failed.contains(file.ino()));
         try {
             CopyCheck _ = ahead.take(index);
         } finally {
@@ -82,13 +86,16 @@ final class CheckResults {
      */
     @Nullable
     Result check(FileStatus file, CopyCheck check, boolean named) throws FsException, IOException {
-        checking = true;
+        checking = !failed.contains(file.ino());
         try {
             Result held = holds.heldByStore(file);
             for (ArchiveStore store : stores.all()) {
                 if (held == null && file.wanted().contains(store.id())) {
                     held = checkCopy(file, store, check, named);
                 }
+            }
+            if (held == null) {
+                failed.removeLong(file.ino());
             }
             return held == null && context.isStopped() ? Result.kept(0) : held;
         } finally {
@@ -130,6 +137,7 @@ final class CheckResults {
         if (DamagedCopies.isReplaced(volume, store, record)) {
             return Result.of(Outcome.CHANGED);
         }
+        failed.addLong(file.ino());
         if (!dryRun) {
             DamagedCopies.note(volume, store, record, why);
         }

@@ -313,7 +313,7 @@ public final class Releaser {
                     checked.clear();
                     checkedBytes = 0;
                 }
-                checks.await(ahead, i);
+                checks.await(ahead, i, check);
                 for (FileStatus file : check.batch) {
                     Result unsafe =
                             isStopped() ? Result.kept(0) : guarded(file, () -> checks.check(file, check, named));

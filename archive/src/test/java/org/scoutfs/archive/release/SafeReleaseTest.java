@@ -6,6 +6,7 @@ import static org.scoutfs.archive.AgentFixture.bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.report.ArchiveTrouble;
 import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
@@ -159,6 +161,21 @@ class SafeReleaseTest {
                 .extracting(Releaser.Result::outcome)
                 .containsExactly(Releaser.Outcome.REFUSED, Releaser.Outcome.RELEASED);
         assertThat(f.log.troubles().of(ArchiveTrouble.RELEASING)).containsExactly(first);
+    }
+
+    @Test
+    void checkingAFailedCopyAgainDoesNotKeepWritersWaiting() throws Exception {
+        long ino = archived(2 << 20);
+        Releaser releaser = releaser(false);
+        List<Boolean> busy = new ArrayList<>();
+        bucket.unreadable = object -> ObjectStorage.isContents(object) && busy.add(releaser.isChecking());
+        assertThat(releaser.release(ino, 0).outcome()).isEqualTo(Releaser.Outcome.REFUSED);
+        assertThat(busy).containsOnly(true);
+
+        busy.clear();
+        assertThat(releaser.release(ino, 0).outcome()).isEqualTo(Releaser.Outcome.REFUSED);
+
+        assertThat(busy).containsOnly(false);
     }
 
     @Test

@@ -313,7 +313,11 @@ final class StoreTasks {
      */
     private void recordLastBatch() throws InterruptedException {
         try {
-            if (threads.isRenewed() && store.layout().needsDrives() && isWorking()) {
+            // A store that has failed in the last pass may have confirmed a batch since.
+            if (threads.isRenewed()
+                    && store.layout().needsDrives()
+                    && isHeld()
+                    && !context.stores().isDown(store)) {
                 work.archiver().recordConfirmed();
             }
         } catch (FsException | IOException e) {

@@ -303,9 +303,9 @@ public final class Archiver implements AutoCloseable {
 
     /** Sets the records of the files that the writer has confirmed, without starting new copies. */
     public void recordConfirmed() throws FsException, IOException, InterruptedException {
-        if (cursor != null) {
-            collect();
-        }
+        // A pass that has failed leaves the batch with the writer.
+        Cursor _ = cursor == null ? resume() : cursor;
+        collect();
     }
 
     /** Discards what the writer has only in memory. The next pass continues from the saved position. */

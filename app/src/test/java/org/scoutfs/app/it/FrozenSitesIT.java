@@ -301,6 +301,16 @@ class FrozenSitesIT {
             archive("verify", top() + "/added");
             archive("settings", "--release-after=never");
             requireContinuedCatalog();
+            for (String file : deleted) {
+                // Each former store has a history of its own.
+                assertThat(archive("log", "/" + file)
+                                .lines()
+                                .filter(line -> line.matches("\\d{4}-.*"))
+                                .map(line -> line.substring(0, 19))
+                                .toList())
+                        .isNotEmpty()
+                        .isSorted();
+            }
             readStates();
             assertThat(archive("verify", "--all")).contains("damaged or missing 0");
 

@@ -2,6 +2,7 @@ package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -191,15 +192,46 @@ public final class PathHistory {
                 continue;
             }
             Resolved first = resolve(states.getFirst());
-            if (last != null) {
+            boolean beside = last != null && isBeside(first.state, last.state);
+            if (last != null && !beside) {
                 add(last, first, false);
             } else if (first.found) {
                 addThere(first);
             }
-            last = resolve(states.getLast());
-            compare(states, 0, first, states.size() - 1, last);
+            Resolved end = resolve(states.getLast());
+            compare(states, 0, first, states.size() - 1, end);
+            if (beside) {
+                dropRepeats();
+            }
+            last = beside && last != null && last.state.unixSeconds() > end.state.unixSeconds() ? last : end;
         }
         return List.copyOf(moments);
+    }
+
+    /** Whether a history that one store has written for itself begins before that of another store has ended. */
+    private static boolean isBeside(CatalogState first, CatalogState end) {
+        long store = first.history().store();
+        return store != 0 && store != end.history().store() && first.unixSeconds() <= end.unixSeconds();
+    }
+
+    /** Keeps the first of the moments in which several stores have seen the same change. */
+    private void dropRepeats() {
+        List<Moment> all = new ArrayList<>(moments);
+        all.sort(Comparator.comparingLong(moment -> moment.state.unixSeconds()));
+        moments.clear();
+        for (Moment moment : all) {
+            if (moments.isEmpty() || !repeats(moment, moments.getLast())) {
+                moments.add(moment);
+            }
+        }
+    }
+
+    private boolean repeats(Moment moment, Moment before) {
+        return moment.change == Change.THERE
+                ? before.change == Change.THERE
+                        && moment.ino == before.ino
+                        && isAlike(moment.ino, moment.inode, before.inode)
+                : before.change != Change.THERE;
     }
 
     /**

@@ -42,8 +42,10 @@ public record PruneState(long triedSeconds, long doneSeconds, String problem, Co
 
         /** Returns the amounts in words. */
         public String text() {
-            return Counted.of(states, "state") + " and " + Counted.of(copies, "object") + " with "
-                    + Amounts.bytes(bytes);
+            return (states + copies == 0
+                            ? "only control objects"
+                            : Counted.of(states, "state") + " and " + Counted.of(copies, "object"))
+                    + " with " + Amounts.bytes(bytes);
         }
     }
 

@@ -62,6 +62,8 @@ class Bucket(ThreadingHTTPServer):
             return bisect.bisect_left(self.keys, prefix + "\x7f") - bisect.bisect_left(self.keys, prefix)
 
     def answer(self, method: str, key: str, query: dict[str, str], headers: dict[str, str], body: bytes) -> Reply:
+        if "authorization" not in headers:
+            return error(403, "AccessDenied")
         if "uploads" in query or "uploadId" in query:
             return self.upload(method, key, query, body)
         if "delete" in query:

@@ -29,20 +29,20 @@ class ArchiveMistakesTest {
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 leftOut(
-                        2,
+                        3,
                         "a store through a mapping loses the offline blocks",
                         "record/OfflineContents.of",
                         "parse",
                         "cannot be read|errno 5|all files are in|something else released"),
                 leftOut(
-                        83,
+                        147,
                         "a volume that went back to snapshots is not noticed",
                         "record/History.begin",
                         "whyBroken",
                         "none of the trees|all files are in|everything is archived|is current",
                         Feature.SNAPSHOTS),
                 replaced(
-                        32,
+                        2,
                         "a restore guesses by number, version and size",
                         "restore/ContentsChoice.copies",
                         "of",
@@ -59,8 +59,8 @@ class ArchiveMistakesTest {
                 leftOut(
                         10,
                         "a file that is saved by rename gets nothing",
-                        "agent/StateWriter.publish",
-                        "saveBusyNames",
+                        "agent/UnsavedCopies.saveBusyNames",
+                        "run",
                         "busy files are saved",
                         Feature.BUSY_FILES),
                 leftOut(
@@ -71,7 +71,7 @@ class ArchiveMistakesTest {
                         "lists it as null",
                         Feature.RESTORES),
                 leftOut(
-                        28,
+                        32,
                         "a restore takes the first catalog, however old",
                         "pool/Catalogs.use",
                         "sort",
@@ -79,7 +79,7 @@ class ArchiveMistakesTest {
                         Feature.RESTORES,
                         Feature.TWO_STORES),
                 leftOut(
-                        3,
+                        12,
                         "verify does not read the catalog",
                         "upkeep/Verification$StoreRun.verifyCatalog",
                         "verify",
@@ -124,14 +124,14 @@ class ArchiveMistakesTest {
                         "after prune|larger",
                         Feature.PRUNE),
                 leftOut(
-                        157,
+                        24,
                         "a pinned file is released",
                         "release/Holds.held",
                         "pinnedUntil",
                         "it is pinned",
                         Feature.WISHES),
                 leftOut(
-                        2,
+                        3,
                         "a file that a rule leaves out gets no mark",
                         "copy/CopyPlanner.markExcluded",
                         "change",
@@ -145,7 +145,7 @@ class ArchiveMistakesTest {
                         "no free data blocks",
                         Feature.FULL_DISK),
                 leftOut(
-                        2,
+                        3,
                         "stage requests are not served",
                         "stage/RequestedRecalls.readWindow",
                         "request",

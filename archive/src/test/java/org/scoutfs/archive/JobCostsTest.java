@@ -43,6 +43,7 @@ import org.scoutfs.libc.NameText;
  */
 class JobCostsTest {
     private static final String ALL = ".*";
+    private static final String STATES = "\\d+ get catalog/histories/.*";
     private static final String CONTENTS = "\\d+ \\w+ (objects|packs|table|tables)/.*";
 
     /** The requests that the jobs may take on the larger site. */
@@ -171,7 +172,7 @@ class JobCostsTest {
 
         private long search() throws Exception {
             ArchiveContext context = f.context();
-            Verification.Options options = new Verification.Options(false, false, new Verification.Budget(1, 0, 0));
+            Verification.Options options = new Verification.Options(false, false, new Verification.Budget(1, 0, -1));
             return TestUpkeep.verify(context, context.stores().all().getFirst(), options)
                     .damaged();
         }
@@ -179,6 +180,10 @@ class JobCostsTest {
         private void findCopies() throws Exception {
             StoresFixture.Body search =
                     () -> assertThat(search()).as("%s", v.lines).isZero();
+            int states = new Catalog(f.store(A).storage()).allStates().size();
+            assertThat(f.count(STATES, search)).as("a round begins").isBetween((long) states, states + 5L);
+            assertThat(f.count(STATES, search)).as("the round goes on").isZero();
+            f.store(A).storage().delete(List.of("verification-state"));
             costs.put("search", f.count(CONTENTS, search));
 
             // The second store has no file, so the restore has to find out whether the first one has.

@@ -140,26 +140,26 @@ public final class CatalogCopier {
     private void copy(CatalogState state, List<Catalog> from, @Nullable CatalogCheck check) throws IOException {
         List<Segment> segments = fromAny(from, other -> other.storedStates().segments(state));
         for (Segment segment : segments) {
-            if (check == null ? !known.contains(segment) && !isThere(segment) : check.failure(segment) != null) {
+            if (check == null ? known.contains(segment) : check.failure(segment) == null) {
+                continue;
+            }
+            ObjectStorage.Info there = storage.info(segment.name());
+            if (check != null || there == null || there.bytes() != segment.bytes()) {
                 Segment _ = fromAny(
-                        from.stream().filter(other -> !other.equals(to)).toList(), other -> copy(segment, other));
-                if (check != null) {
-                    check.forget(segment);
-                }
+                        from.stream().filter(other -> !other.equals(to)).toList(),
+                        other -> copy(segment, other, there != null));
+            }
+            if (check != null) {
+                check.forget(segment);
             }
         }
         storage.put(state.name(), StateText.encode(state, segments));
         known = segments;
     }
 
-    private boolean isThere(Segment segment) throws IOException {
-        ObjectStorage.Info object = storage.info(segment.name());
-        return object != null && object.bytes() == segment.bytes();
-    }
-
     /** The source is verified first if it would replace an object, whose other blocks may be the last sound ones. */
-    private Segment copy(Segment segment, Catalog from) throws IOException {
-        ObjectException damage = storage.info(segment.name()) == null ? null : new CatalogCheck(from).failure(segment);
+    private Segment copy(Segment segment, Catalog from, boolean replaces) throws IOException {
+        ObjectException damage = replaces ? new CatalogCheck(from).failure(segment) : null;
         if (damage != null) {
             throw damage;
         }

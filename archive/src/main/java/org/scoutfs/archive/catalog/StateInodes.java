@@ -67,8 +67,10 @@ final class StateInodes {
     /**
      * Visits the inodes in which a state differs from the later state that was read last. Reads the whole state if it
      * is the first, or if the two are unrelated.
+     *
+     * @return whether they were compared, which reads each record of the segments that they do not share
      */
-    void readEarlier(CatalogState state, List<Segment> own) throws FsException, IOException {
+    boolean readEarlier(CatalogState state, List<Segment> own) throws FsException, IOException {
         CatalogState next = laterState;
         // A merge of all segments keeps the seq. A state that a restore has published again has the seq 0.
         if (next == null
@@ -76,7 +78,7 @@ final class StateInodes {
                 || Long.compareUnsigned(state.seq(), next.seq()) > 0
                 || (state.seq() != next.seq() || state.seq() == 0) && Collections.disjoint(own, later)) {
             readAll(state, own);
-            return;
+            return false;
         }
         int shared = 0;
         while (shared < Math.min(own.size(), later.size())
@@ -90,6 +92,7 @@ final class StateInodes {
         difference.readRemoved();
         later = own;
         laterState = state;
+        return true;
     }
 
     /** Finds the inodes that an earlier state has and the later state lacks, or has in another form. */

@@ -37,6 +37,9 @@ public final class StateWalk {
         /** Is called after the inodes of a state. The lookup shares its cache with the walk. */
         default void read(CatalogState state, CatalogLookup lookup) throws FsException, IOException {}
 
+        /** Is called for a state that is sound in a store, if the state that was read before it is sound there. */
+        default void compared(CatalogState state, Catalog catalog) {}
+
         /** Is called for a state that no store can read. Some of its inodes may have been visited. */
         default void failed(CatalogState state, ObjectException why) throws IOException {}
     }
@@ -118,7 +121,9 @@ public final class StateWalk {
                             record -> visitor.inode(state, record.ino(), CatalogInode.decode(record.value()), null));
                 } else {
                     inodes = inodes == null ? new StateInodes(catalog.storedSegments(), readers, this::visit) : inodes;
-                    inodes.readEarlier(state, segments);
+                    if (inodes.readEarlier(state, segments)) {
+                        visitor.compared(state, catalog);
+                    }
                 }
                 visitor.read(state, new CatalogLookup(segments, readers, state.thinned()));
             } catch (ObjectException | CorruptionException e) {

@@ -69,6 +69,12 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
                 .filter(state -> depth == Depth.ALL || (depth == Depth.LATEST && state.equals(latest)))
                 .filter(this::isKept)
                 .toList();
+        // The search of the past has just read most states. If the rest is sound, a second pass finds nothing.
+        List<CatalogState> rest =
+                read.stream().filter(state -> !past.wasCompared(state, own)).toList();
+        if (rest.size() < read.size() && own.verify(rest, _ -> {}).isEmpty()) {
+            read = List.of();
+        }
         List<Catalog> others = past.catalogs().stream()
                 .filter(other -> !other.location().equals(own.location()))
                 .toList();

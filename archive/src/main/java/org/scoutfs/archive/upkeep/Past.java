@@ -81,6 +81,7 @@ public final class Past {
     private final Set<CatalogState> thinned = new HashSet<>();
     private final Set<String> segments = new HashSet<>();
     private final Set<CatalogState> unread = new HashSet<>();
+    private final Map<CatalogState, Catalog> compared = new HashMap<>();
 
     /** Lists the states of some stores. The volume may be null. */
     public Past(@Nullable Volume volume, List<ArchiveStore> stores, Host host, long now)
@@ -271,6 +272,11 @@ public final class Past {
         }
 
         @Override
+        public void compared(CatalogState state, Catalog catalog) {
+            compared.put(state, catalog);
+        }
+
+        @Override
         public void failed(CatalogState state, ObjectException why) {
             unread.remove(state);
             damaged.put(state, why);
@@ -318,6 +324,12 @@ public final class Past {
     /** Returns whether a state was listed, and was in no store any more when {@link #read} got to it. */
     boolean hasVanishedStates() {
         return !unread.stream().allMatch(this::isDropped);
+    }
+
+    /** Returns whether {@link #read} has read all of a state in one store, but for what a later kept state shares. */
+    boolean wasCompared(CatalogState state, Catalog in) {
+        Catalog source = compared.get(state);
+        return source != null && source.location().equals(in.location());
     }
 
     /** Returns whether a state that {@link #read} has kept has a segment. */

@@ -176,7 +176,8 @@ final class ReadRound {
         VerifyState.Round reached = round == null ? null : round.after(findings.counts());
         // What has hit the copies of present files has probably hit others too, so the next run looks for those.
         long pastSeconds = hasPast ? now : findings.hasFoundDamage() ? 0 : saved.pastSeconds();
-        long bytes = hasPast ? allBytes : Math.max(allBytes, saved.pace().allBytes());
+        VerifyState.Pace pace = saved.pace();
+        long bytes = hasPast ? allBytes : Math.max(allBytes, pace.allBytes());
         new VerifyState(
                         saved.firstSeconds(),
                         ended,
@@ -185,7 +186,10 @@ final class ReadRound {
                         cursor,
                         isComplete ? reached : saved.complete(),
                         budget == null || budget.maxAgeSeconds() < 0
-                                ? saved.pace()
+                                ? new VerifyState.Pace(
+                                        pace.budgetBytes(),
+                                        pace.maxAgeSeconds(),
+                                        budget == null ? pace.allBytes() : bytes)
                                 : new VerifyState.Pace(budget.bytes(), budget.maxAgeSeconds(), bytes))
                 .write(store.storage());
         limit.countWrite();

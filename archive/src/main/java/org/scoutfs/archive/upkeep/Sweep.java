@@ -100,10 +100,14 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
 
     void run() throws FsException, IOException {
         condemned.read();
-        sweepStates();
+        boolean isNoted = sweepStates();
         Sweeper own = store.implementationOf(Sweeper.class, _ -> sweepContents());
         own.sweep(this);
         sweepControlData();
+        if (!isNoted) {
+            // A full store may have room now. Without the note, its states would be missed if keep-past were raised.
+            saveNote();
+        }
         result = result.with(condemned.amounts());
         if (!options.dryRun()) {
             gate.finish();
@@ -111,14 +115,15 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         }
     }
 
-    private void sweepStates() throws FsException, IOException {
+    /** Returns false if the store has refused the note of the dropped states. */
+    private boolean sweepStates() throws FsException, IOException {
         Set<CatalogState> own =
                 new HashSet<>(Catalog.of(store, context.stores().host()).allStates());
         for (CatalogState state : plan.past().spareAmong(own, plan.statesCutOff())) {
             spare(new ObjectStorage.Info(state.name(), 0, 0), new Spare(1, 0, 0));
         }
         flush();
-        saveNote();
+        return saveNote();
     }
 
     private boolean saveNote() throws FsException, IOException {
@@ -290,15 +295,17 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     void flush() throws FsException, IOException {
         Map<ObjectStorage.Info, Spare> queued = new LinkedHashMap<>(batch);
         batch.clear();
-        Set<String> deleted =
-                options.dryRun() || queued.isEmpty() ? Set.of() : deleteAll(examine(List.copyOf(queued.keySet())));
+        boolean asks = !options.dryRun() && !queued.isEmpty();
+        Set<String> passed = asks ? examine(List.copyOf(queued.keySet())) : Set.of();
+        Set<String> deleted = asks ? deleteAll(passed) : Set.of();
         for (Map.Entry<ObjectStorage.Info, Spare> object : queued.entrySet()) {
             String name = object.getKey().name();
             Spare spare = object.getValue();
             boolean isContents = ObjectStorage.isContents(name) || spare.copies > 0;
             if (options.dryRun() || deleted.contains(name)) {
                 result = result.plus(spare.copies, isContents ? spare.bytes : 0, spare.states, 0, 0, 0);
-            } else {
+            } else if (passed.contains(name) || !options.now()) {
+                // Without the wait, the gate also refuses copies whose records came just now. These are not spare.
                 condemned.add(name, spare.states, spare.copies, spare.bytes);
             }
             if (options.dryRun() && isContents) {
@@ -322,8 +329,23 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         if (!states.isEmpty() && !saveNote()) {
             // A full store takes no note, and needs prune most. Only a state that has expired is not missed then.
             states.stream().filter(state -> plan.past().isThinned(state)).forEach(state -> passed.remove(state.name()));
+            saveNoteElsewhere();
         }
         return passed;
+    }
+
+    /** Without a note in the other stores, the agents would copy the states back, but not their contents. */
+    private void saveNoteElsewhere() throws IOException {
+        for (ArchiveStore other : plan.past().stores()) {
+            try {
+                if (other.id() != store.id()) {
+                    plan.past().saveNote(other, plan.statesCutOff());
+                }
+            } catch (IOException e) {
+                other.checkPresent();
+                line("cannot update which states are dropped in " + other.location() + ": " + Reason.of(e));
+            }
+        }
     }
 
     /** Deletes objects and the copies of their tables, and returns those that are gone. */

@@ -211,7 +211,14 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
                     .problem("the latest state cannot be restored from " + own.location()
                             + ": 'scoutfs archive verify --all --repair' replaces it");
         } else if (!problems.isEmpty() && repair) {
-            context.log().problem("no store has a sound copy of these earlier states. " + Past.LOST_ADVICE);
+            boolean allAnswer = context.stores().missing().isEmpty()
+                    && past.stores().size() >= context.stores().all().size();
+            context.log()
+                    .problem(
+                            allAnswer
+                                    ? "no store has a sound copy of these earlier states. " + Past.LOST_ADVICE
+                                    : "a store that cannot be used from this host may have these states: repeat this"
+                                            + " when all stores answer");
         }
     }
 }

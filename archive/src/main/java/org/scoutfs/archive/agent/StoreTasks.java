@@ -35,6 +35,7 @@ final class StoreTasks {
     private static final long FLUSH_MS = 10_000;
 
     private static final long CATALOG_POLL_MS = 1000;
+    private static final long FIRST_STANDBY_MS = 5000;
 
     /** How long the last pass after a stop request may keep copying files. */
     private static final long LAST_COPIES_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -65,6 +66,9 @@ final class StoreTasks {
 
     private volatile long flushesDone;
     private volatile boolean mergeDue;
+
+    /** The last pause before another attempt to lock a bucket; 0 if it is not locked by another process. */
+    private long standbyMs;
 
     /** Whether programs waited for space when the last pass began. */
     private volatile boolean hurried;
@@ -186,8 +190,11 @@ final class StoreTasks {
             threads.wake();
         }
         if (work.isLockedOut() && store.storage().isRemote()) {
-            return StoreWork.BUCKET_STANDBY_MS;
+            // The holder may be this agent's last session, which ends with its last upload.
+            standbyMs = Math.clamp(2 * standbyMs, FIRST_STANDBY_MS, StoreWork.BUCKET_STANDBY_MS);
+            return standbyMs;
         }
+        standbyMs = 0;
         long pauseMs = hurried && isHeld() ? Math.min(options.intervalMs(), options.pollMs()) : options.intervalMs();
         return work.archiver().isBehind() ? 0 : pauseMs;
     }

@@ -37,8 +37,8 @@ import org.scoutfs.host.HostClock;
  */
 final class StoreWork implements AutoCloseable {
     /**
-     * The time between two attempts to lock a bucket that a process outside the roster has locked. Requests to buckets
-     * are billed: an idle agent makes fewer than 5,000 a day, most of them for the lock.
+     * The longest time between two attempts to lock a bucket that a process outside the roster has locked. Requests to
+     * buckets are billed: an idle agent makes fewer than 5,000 a day, most of them for the lock.
      */
     static final long BUCKET_STANDBY_MS = 60_000;
 

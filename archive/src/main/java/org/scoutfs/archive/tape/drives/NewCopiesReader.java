@@ -16,6 +16,7 @@ import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.TarFile;
+import org.scoutfs.tape.library.AbsentException;
 
 /**
  * Reads back the new tar files of the cartridges for which releases of this process wait. A copy that is only on tape
@@ -24,6 +25,9 @@ import org.scoutfs.tape.cartridge.TarFile;
 public final class NewCopiesReader {
     /** How long a load or one member may take before the reading no longer counts as progress. */
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** The pause while a cartridge is wanted. The library forgets that after a minute. */
+    private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /** The pause after a failure. */
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -68,7 +72,8 @@ public final class NewCopiesReader {
             try {
                 read(barcode);
             } catch (IOException e) {
-                notBeforeNanos = clock.nanoTime() + RETRY_NANOS;
+                boolean isOutside = e instanceof AbsentException absent && absent.isOutside();
+                notBeforeNanos = clock.nanoTime() + (isOutside ? WANTED_NANOS : RETRY_NANOS);
                 if (!stop.getAsBoolean()) {
                     log.problem("cannot read back the cartridge " + barcode + ", will try again: " + Reason.of(e));
                 }
@@ -99,6 +104,12 @@ public final class NewCopiesReader {
                 int done = number;
                 data.cartridges().change(label, now -> now.readUpTo(done));
             }
+        } catch (AbsentException e) {
+            // Without a robot, only this frees the drive for the cartridge.
+            if (e.isOutside()) {
+                libraries.of(store).want(barcode);
+            }
+            throw e;
         }
     }
 

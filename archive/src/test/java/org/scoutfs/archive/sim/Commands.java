@@ -190,10 +190,10 @@ final class Commands {
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
         long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
-            List<CatalogState> overdue = new ArrayList<>(store.overdueStates(context.nowSeconds()));
+            List<CatalogState> overdue = new ArrayList<>(store.overdueStates(process));
             Findings verifier = TestUpkeep.verify(
                     context, context.stores().store(store.direct().id()), new Verification.Options(repair, true, null));
-            overdue.addAll(store.overdueStates(context.nowSeconds()));
+            overdue.addAll(store.overdueStates(process));
             if (verifier.damaged() > 0) {
                 // A new store gets no copy of a file that was lost before.
                 boolean lacksSources = world.damaged && store.addedNanos != Long.MIN_VALUE;

@@ -20,6 +20,7 @@ import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.format.InodeItem;
 
 /** Prunes stores that nothing else uses: the dry run is exact, and little more stays than is needed. */
 final class FinalPrune {
@@ -152,10 +153,15 @@ final class FinalPrune {
         for (SeenTree.Inode inode : latest.paths.values()) {
             needed.add(ArchiveRecord.of(inode.ino(), inode.stored(), store.direct()));
             needed.add(ArchiveRecord.interim(inode.ino(), inode.stored(), store.direct()));
-            // A file that is truncated to nothing keeps its last copy, also one that it had in a retired store.
-            if (inode.stored().item().size() == 0) {
-                for (ArchiveRecord last :
-                        ArchiveRecord.all(inode.ino(), inode.stored()).keySet()) {
+            // A file keeps the copy from a retired store if it is truncated to nothing, or has only grown while
+            // offline.
+            InodeItem item = inode.stored().item();
+            for (ArchiveRecord last :
+                    ArchiveRecord.all(inode.ino(), inode.stored()).keySet()) {
+                boolean grew = item.offlineBlocks() > 0
+                        && last.size() < item.size()
+                        && last.mtime().equals(item.mtime());
+                if (item.size() == 0 || grew) {
                     needed.add(store.inherited(last));
                 }
             }

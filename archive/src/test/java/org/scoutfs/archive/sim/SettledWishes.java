@@ -1,9 +1,13 @@
 package org.scoutfs.archive.sim;
 
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
+import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
@@ -37,8 +41,23 @@ final class SettledWishes {
         });
     }
 
+    /** After a write error, the cartridge's files must stay online until it is verified or repacked. */
+    private boolean isOnSuspectCartridge(FileFacts facts) throws IOException {
+        for (SimulatedStore store : world.stores) {
+            ArchiveRecord copy = ArchiveRecord.of(facts, store.direct());
+            if (copy != null && store instanceof TapeStore tape) {
+                CartridgeRecord cartridge =
+                        tape.record(TapeObject.origin(copy.location()).barcode());
+                if (cartridge != null && cartridge.is(CartridgeRecord.State.SUSPECT)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Null if nothing. */
-    private @Nullable String lack(Node file) throws FsException {
+    private @Nullable String lack(Node file) throws FsException, IOException {
         FileFacts facts = VolumeLife.facts(machine, file.ino);
         List<KnownRules.Verdict> verdicts = world.wishes.rules().of(file.ino, world.history.now(), world.stores);
         if (!facts.marks(IndexMark.Kind.STAGE).isEmpty()) {
@@ -67,6 +86,7 @@ final class SettledWishes {
         boolean due = policy.byAge()
                 && policy.afterSeconds() < Agents.MONTH_SECONDS
                 && !world.damaged
+                && !isOnSuspectCartridge(facts)
                 && !world.has(Feature.CLOCK_JUMPS)
                 && facts.marks(IndexMark.Kind.PIN).isEmpty()
                 && verdicts.stream()

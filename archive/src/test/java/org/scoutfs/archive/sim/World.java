@@ -164,7 +164,6 @@ final class World {
     /** Returns the states that only a lost store or a discarded clone has ever had. */
     List<CatalogState> statesOfLostPlaces() {
         return published.keySet().stream()
-                .filter(state -> !prunedStates.contains(state))
                 .filter(state ->
                         Stream.concat(stores.stream(), retired.stream()).noneMatch(store -> store.hasEverHad(state)))
                 .toList();

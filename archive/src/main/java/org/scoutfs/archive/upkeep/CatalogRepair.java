@@ -88,6 +88,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         Set<CatalogState> awaited = mayLag && !lacking.isEmpty() ? awaited(lacking, all) : Set.of();
         boolean lags = lacking.removeAll(awaited);
         SortedMap<HistoryId, BitSet> missing = missing(own, lacking, awaited);
+        lags |= mayLag && !allAnswer() && removeRecent(missing, all);
         if (!missing.isEmpty()) {
             store.checkPresent();
             problems.add(ExpectedStates.describe(missing, own.location()));
@@ -186,6 +187,30 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         return missing;
     }
 
+    private boolean allAnswer() {
+        return context.stores().missing().isEmpty()
+                && past.stores().size() >= context.stores().all().size();
+    }
+
+    /**
+     * Removes the missing states after which this store has just gone on, and returns whether there were any. They are
+     * yet to be copied from a store that is away.
+     */
+    private boolean removeRecent(SortedMap<HistoryId, BitSet> missing, List<CatalogState> own) {
+        boolean any = false;
+        for (CatalogState next : own) {
+            BitSet numbers = missing.getOrDefault(next.history(), new BitSet());
+            if (next.number() > 0
+                    && numbers.get(next.number() - 1)
+                    && Math.abs(context.nowSeconds() - next.unixSeconds()) < COPYING_SECONDS) {
+                numbers.clear(numbers.previousClearBit(next.number() - 1) + 1, next.number());
+                any = true;
+            }
+        }
+        missing.values().removeIf(BitSet::isEmpty);
+        return any;
+    }
+
     private void note(Catalog own, List<String> problems, boolean lacksLatest, Depth depth, boolean repair)
             throws IOException {
         // Only a run that has read all states knows that none is damaged any more.
@@ -211,11 +236,10 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
                     .problem("the latest state cannot be restored from " + own.location()
                             + ": 'scoutfs archive verify --all --repair' replaces it");
         } else if (!problems.isEmpty() && repair) {
-            boolean allAnswer = context.stores().missing().isEmpty()
-                    && past.stores().size() >= context.stores().all().size();
+
             context.log()
                     .problem(
-                            allAnswer
+                            allAnswer()
                                     ? "no store has a sound copy of these earlier states. " + Past.LOST_ADVICE
                                     : "a store that cannot be used from this host may have these states: repeat this"
                                             + " when all stores answer");

@@ -587,17 +587,12 @@ sealed class SimulatedStore permits TapeStore {
         return !damagedSegments.isEmpty() && segments(state).stream().anyMatch(damagedSegments::contains);
     }
 
-    /**
-     * Returns the states that this store has yet to get, and of which a process cannot know that: its clock is wrong,
-     * or it does not see the store that has them.
-     */
+    /** Returns the states that this store has yet to get, and that a wrong clock takes for more than a minute old. */
     List<CatalogState> overdueStates(ProcessLife process) {
         long clockSeconds = process.clock.wallTime().seconds();
         return world.published.keySet().stream()
-                .filter(state -> !everHad.contains(state))
-                .filter(state -> (world.has(Feature.CLOCK_JUMPS)
-                                && Math.abs(clockSeconds - state.unixSeconds()) >= TimeUnit.MINUTES.toSeconds(1))
-                        || process.machine.sights.keySet().stream().anyMatch(unseen -> unseen.hasEverHad(state)))
+                .filter(state -> !everHad.contains(state) && world.has(Feature.CLOCK_JUMPS))
+                .filter(state -> Math.abs(clockSeconds - state.unixSeconds()) >= TimeUnit.MINUTES.toSeconds(1))
                 .toList();
     }
 

@@ -104,6 +104,44 @@ class CatalogRepairTest {
     }
 
     @Test
+    void statesThatOnlyAStoreThatIsAwayHasAreAwaitedForAnHour() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.stop();
+            f.store(B).storage().delete(List.of(states(B).getFirst().name()));
+            f.switchOff(A);
+            assertThat(f.verify(B, true).damaged()).as("%s", v.lines).isZero();
+
+            v.pause(3600);
+
+            assertThat(f.verify(B, true).damaged()).isOne();
+            assertThat(v.lines.toString())
+                    .contains("repeat this when all stores answer")
+                    .doesNotContain("no store has");
+        });
+    }
+
+    @Test
+    void theStatesThatAFullStoreHasPrunedAreNotCopiedBack() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.stop();
+            CatalogState first = states(B).getFirst();
+            f.keepPast(0);
+            v.pause(10);
+            f.failing = request -> request.startsWith(B + " put ") && !request.contains("tmp/");
+            assertThat(f.prune(B).states()).as("%s", v.lines).isPositive();
+
+            f.failing = _ -> false;
+            f.start();
+            v.pause(30);
+
+            assertThat(states(A)).contains(first);
+            assertThat(states(B)).doesNotContain(first);
+        });
+    }
+
+    @Test
     void aStoreThatIsBehindARunningAgentIsNotDamaged() throws Exception {
         f.run(() -> {
             twoStates();

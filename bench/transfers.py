@@ -22,6 +22,8 @@ NEAR, FAR = "https://127.0.0.1:9000", "https://127.0.0.1:9001"
 USER = 1000
 CATALOG_SECONDS = 10
 WARM_UP_SECONDS = 150
+# The daily verification would begin after ten minutes, and read all earlier rounds amid a step.
+NO_UPKEEP = "-Dscoutfs.upkeep_ms=86400000"
 # How often the agent looks for changed files, by default.
 POLL_SECONDS = 5
 # The agent renews its lock every 45 s. It is suspended only while that is not due.
@@ -175,7 +177,7 @@ class Site:
     def with_agent(self, rounds: int) -> None:
         log = self.top / "agent.log"
         agent = start("agent", log, SCOUTFS, "archive", "run", "-p", self.mount, f"--catalog-interval={CATALOG_SECONDS}s",
-                      SCOUTFS_JAVA_OPTS=os.environ.get("BENCH_AGENT_OPTS", ""))
+                      SCOUTFS_JAVA_OPTS=f"{NO_UPKEEP} {os.environ.get('BENCH_AGENT_OPTS', '')}")
         while b"this agent archives" not in log.read_bytes():
             if agent.poll() is not None:
                 sys.exit(log.read_text())

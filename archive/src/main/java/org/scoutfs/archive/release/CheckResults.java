@@ -17,6 +17,8 @@ import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.release.CopyCheck.Finding;
 import org.scoutfs.archive.release.Releaser.Outcome;
 import org.scoutfs.archive.release.Releaser.Result;
+import org.scoutfs.archive.roster.Stamp;
+import org.scoutfs.archive.roster.Stamps;
 import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.storage.ObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -113,7 +115,10 @@ final class CheckResults {
                 yield null;
             }
             case Finding.Differs(VolumeFile.Range bytes) -> differs(file, bytes, named);
-            case Finding.Failed(ObjectException why) -> unsound(file, store, record, why);
+            case Finding.Failed(ObjectException why) -> {
+                IOException unproved = why instanceof DamagedObjectException ? whyUnproved(store, record) : null;
+                yield unproved == null ? unsound(file, store, record, why) : holds.storeDown(store.id(), unproved);
+            }
             case Finding.Failed(IOException why) -> {
                 rethrowIfOnlyStore(why);
                 yield holds.storeDown(store.id(), why);
@@ -121,6 +126,20 @@ final class CheckResults {
             case Finding.Refused(FsException why) -> throw why;
             case Finding.Unchecked _ -> Result.kept(0);
         };
+    }
+
+    /** A fresh clone has the latest stamp, and lacks the later copies. Returns null if this host sees the store. */
+    private @Nullable IOException whyUnproved(ArchiveStore store, ArchiveRecord record) throws FsException {
+        try {
+            Stamps stamps = context.stamps(store);
+            Stamp last = stamps.read();
+            if (!dryRun && !last.name().isEmpty() && record.archivedSeconds() >= last.number() - 1) {
+                stamps.prove();
+            }
+            return null;
+        } catch (IOException e) {
+            return e;
+        }
     }
 
     /** Returns the finding of a dry run, which reads no contents. */

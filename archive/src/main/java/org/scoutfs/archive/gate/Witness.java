@@ -87,6 +87,7 @@ public final class Witness {
 
     private ArchiveSettings settings = ArchiveSettings.NONE;
     private long cutOff;
+    private @Nullable CatalogState seen;
 
     /** One data version of one inode. */
     public record Version(long ino, long number) {
@@ -147,6 +148,12 @@ public final class Witness {
         for (ArchiveStore store : stores) {
             expected.add(store.catalogStorage());
         }
+    }
+
+    /** Names the latest state that the caller has listed. Later ones still keep their contents, but raise no alert. */
+    public Witness after(@Nullable CatalogState latest) {
+        seen = latest;
+        return this;
     }
 
     private long endOf(CatalogState state) {
@@ -348,7 +355,12 @@ public final class Witness {
         return records.isEmpty() && !mayCome || !tree.has(version.ino)
                 ? Optional.empty()
                 : Optional.of(new Claim(
-                        "a kept state", records, !records.isEmpty() && !state.thinned() && !expected.isDropped(state)));
+                        "a kept state",
+                        records,
+                        !records.isEmpty()
+                                && !state.thinned()
+                                && !expected.isDropped(state)
+                                && (seen == null || !state.follows(seen))));
     }
 
     private void askFiles(long store, List<Version> versions, Map<Version, List<Claim>> claims) throws FsException {

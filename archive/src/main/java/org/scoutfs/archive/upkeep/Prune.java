@@ -308,7 +308,7 @@ public final class Prune {
                 latest == null || options.discardsPast || !agentRuns ? Long.MAX_VALUE : latest.unixSeconds() - 1,
                 past,
                 latest == null ? new HistoryId(0, 0) : latest.history(),
-                new Witness(volume, all, host));
+                new Witness(volume, all, host).after(latest));
         long cutOff = rooms.keySet().stream().mapToLong(plan::cutOff).min().orElse(0);
         log.plain("cut-off: objects written after " + LocalTimes.text(now - options.minAgeSeconds)
                 + " stay, and so does the past since "

@@ -301,7 +301,7 @@ public final class Past {
     }
 
     /**
-     * Returns the states of one store that are not needed for the past after a cut-off. Call it after {@link #read}. A
+     * Returns the states that one store does not need for the past after a cut-off. Call it after {@link #read}. A
      * store that has yet to copy the next kept state keeps the one before, so that it can still restore the volume.
      */
     List<CatalogState> spareAmong(Set<CatalogState> own, long cutOff) {
@@ -318,7 +318,7 @@ public final class Past {
                 hasNext = own.contains(state);
             }
         }
-        return spare.reversed().stream().filter(own::contains).toList();
+        return spare.reversed();
     }
 
     /** Returns whether a state was listed, and was in no store any more when {@link #read} got to it. */

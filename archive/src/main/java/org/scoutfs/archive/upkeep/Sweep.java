@@ -120,7 +120,10 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         Set<CatalogState> own =
                 new HashSet<>(Catalog.of(store, context.stores().host()).allStates());
         for (CatalogState state : plan.past().spareAmong(own, plan.statesCutOff())) {
-            spare(new ObjectStorage.Info(state.name(), 0, 0), new Spare(1, 0, 0));
+            // A state that this store has yet to copy is dropped too, or it would come without its contents.
+            if (own.contains(state) || !plan.past().isDropped(state)) {
+                spare(new ObjectStorage.Info(state.name(), 0, 0), new Spare(own.contains(state) ? 1 : 0, 0, 0));
+            }
         }
         flush();
         return saveNote();
@@ -184,7 +187,11 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             join.adopt(copy, wants, rows);
             return true;
         }
-        if (!wants.isEmpty() && damaged.contains(copy.name().ino()) && !isMoved(copy)) {
+        // Versions repeat after a restore, so only the digest shows that a copy may stand in for a damaged one.
+        boolean isTwin = wants.stream()
+                .anyMatch(want ->
+                        copy.name().digest().isEmpty() || want.record().object().equals(copy.name()));
+        if (isTwin && damaged.contains(copy.name().ino()) && !isMoved(copy)) {
             return true;
         }
         if (object.modifiedSeconds() <= cutOff() || isMoved(copy)) {

@@ -40,7 +40,7 @@ final class KeptPast {
                 for (SeenTree.Inode inode :
                         SeenTree.of(store.catalog().lookup(state)).paths.values()) {
                     records.addAll(
-                            ArchiveRecord.all(inode.ino(), inode.stored()).keySet());
+                            ArchiveRecord.valid(inode.ino(), inode.stored()).keySet());
                 }
             }
         }

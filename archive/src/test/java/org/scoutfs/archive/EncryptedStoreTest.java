@@ -111,7 +111,7 @@ class EncryptedStoreTest {
                     Table.Rows rows = new Table.Rows()) {
                 rows.add(damaged.name(), other.add(copies.get(damaged)));
                 other.finish();
-                store.table().add(rows);
+                store.table().add(rows, 0);
             }
         }
 

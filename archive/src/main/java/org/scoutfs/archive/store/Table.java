@@ -54,6 +54,9 @@ public final class Table {
     /** An attempt to add rows fails only if another process has added some, which a busy one does again and again. */
     private static final int MAX_ATTEMPTS = 100;
 
+    /** The highest number that a clock gives a segment. One that is far ahead leaves room for the next ones. */
+    private static final int MAX_TIME = Integer.MAX_VALUE - (1 << 28);
+
     private static final int CACHED_BLOCKS = 16;
     private static final int READ_AHEAD_BYTES = 1 << 20;
     private static final long MEMORY_BYTES = 16 << 20;
@@ -307,15 +310,20 @@ public final class Table {
         }
     }
 
-    /** Adds rows durably, and empties them. Their copies must be durable already. */
-    public void add(Rows rows) throws IOException {
+    /**
+     * Adds rows durably, and empties them. Their copies must be durable already.
+     *
+     * @param nowSeconds the Unix time. It ranks the rows above those of a lost segment, in case that is put back
+     */
+    public void add(Rows rows, long nowSeconds) throws IOException {
         if (rows.isEmpty()) {
             return;
         }
         List<Listed> all = list();
         // A segment of another process may hold older rows that it has merged, so the new one must be above all others.
         for (int attempt = 1; ; attempt++) {
-            int number = all.isEmpty() ? 0 : all.getFirst().number + 1;
+            int number =
+                    Math.max(Math.clamp(nowSeconds / 2, 0, MAX_TIME), all.isEmpty() ? 0 : all.getFirst().number + 1);
             try {
                 Listed own = save(number, rows.sorted.sorted(), rows.sorted.unpacked());
                 all = list();

@@ -446,7 +446,7 @@ final class Fill implements AutoCloseable {
             for (Map.Entry<Row, CopyLocation> copy : copies.entrySet()) {
                 rows.add(copy.getKey().record().object(), copy.getValue());
             }
-            store.table().add(rows);
+            store.table().add(rows, context.nowSeconds());
         }
         for (Row row : copies.keySet()) {
             outcomes.filled(row, written);

@@ -224,7 +224,7 @@ public final class Retirement {
                     old.adopt(version.isEmpty() ? other : store.identify(object, other), version, rows);
                 }
             });
-            store.table().add(rows);
+            store.table().add(rows, context.nowSeconds());
         }
     }
 

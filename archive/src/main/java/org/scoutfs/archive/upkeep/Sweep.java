@@ -292,7 +292,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
 
     private boolean saveRows() throws FsException, IOException {
         try (rows) {
-            return tryToWrite("its table", () -> store.table().add(rows));
+            return tryToWrite("its table", () -> store.table().add(rows, context.nowSeconds()));
         }
     }
 

@@ -88,7 +88,7 @@ class BatchReaderTest {
                     rows.add(copies.get(version).location().name(), pack.add(encoded(version, 0)));
                 }
                 pack.finish();
-                open.table().add(rows);
+                open.table().add(rows, 0);
             }
         }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +67,7 @@ class TableTest {
     private static void add(Table to, ObjectName name, int pack) throws IOException {
         try (Table.Rows rows = new Table.Rows()) {
             rows.add(name, at(name, pack));
-            to.add(rows);
+            to.add(rows, 0);
         }
     }
 
@@ -83,6 +84,25 @@ class TableTest {
     }
 
     @Test
+    void aLostSegmentThatIsPutBackHidesNoLaterRow() throws IOException {
+        add(table, name(2), 1);
+        add(table, name(1), 1);
+        Path away = Files.move(root.resolve(Table.FOLDER), root.resolveSibling("away"));
+        try (Table.Rows rows = new Table.Rows()) {
+            rows.add(name(1), at(name(1), 2));
+            open().add(rows, 1_800_000_000);
+        }
+
+        try (Stream<Path> lost = Files.list(away)) {
+            for (Path segment : lost.toList()) {
+                Files.move(segment, root.resolve(Table.FOLDER).resolve(segment.getFileName()));
+            }
+        }
+
+        assertRows(Map.of(name(1), at(name(1), 2), name(2), at(name(2), 1)));
+    }
+
+    @Test
     void theLastRowOfANameCountsThroughAllMerges() throws IOException {
         Random random = new Random(Seeds.next("TableTest"));
         List<Table> writers = List.of(table, open());
@@ -94,7 +114,7 @@ class TableTest {
                     expected.put(name, at(name, random.nextInt(1000)));
                     rows.add(name, expected.get(name));
                 }
-                writers.get(random.nextInt(2)).add(rows);
+                writers.get(random.nextInt(2)).add(rows, 0);
             }
             assertRows(expected);
             assertThat(table.segments()).hasSizeLessThan(4);
@@ -238,7 +258,7 @@ class TableTest {
             for (int ino = count; ino > 0; ino--) {
                 rows.add(name(ino), at(name(ino), ino));
             }
-            table.add(rows);
+            table.add(rows, 0);
         }
         long[] scanned = {0};
         table.forEach(_ -> scanned[0]++);

@@ -530,7 +530,7 @@ class PruneTest {
         f.publish();
         try (Table.Rows rows = new Table.Rows()) {
             rows.add(one.name(), other);
-            f.store.table().add(rows);
+            f.store.table().add(rows, 0);
         }
 
         assertThat(f.run(0, 0, false).problems()).isOne();

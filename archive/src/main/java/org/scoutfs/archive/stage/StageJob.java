@@ -237,7 +237,9 @@ final class StageJob {
         MemorySegment buffer = source.size() > PART
                 ? PageMemory.allocateDense(arena, PART)
                 : arena.allocate(Math.min(PART, source.size() + BLOCK & -BLOCK), BLOCK);
-        long needed = Math.min(current.offline() * BLOCK, storedBytes);
+        // Parts may have been released behind a reader while the copy was opened, and a new plan has those too.
+        long needed =
+                Math.min((begins && source.size() > PART ? file.state() : current).offline() * BLOCK, storedBytes);
         checkRoom(file, needed);
         boolean inWindow = windowParts >= 0;
         boolean partial = inWindow || recall && !space.hasRoom(2 * needed, Claim.AHEAD);

@@ -76,8 +76,9 @@ final class TapeRepair {
     }
 
     private void repack(String barcode) throws Exception {
-        while (run(Repack.KIND, List.of(barcode)).contains("cartridge with room")) {
-            List<String> blanks = store.unlabelled(4).stream()
+        // Each attempt writes the whole catalog, which may take many of these tiny cartridges.
+        for (int count = 4; run(Repack.KIND, List.of(barcode)).contains("cartridge with room"); count *= 2) {
+            List<String> blanks = store.unlabelled(count).stream()
                     .map(SimulatedCartridge::barcode)
                     .toList();
             life.cluster.run(life.operator::fetchAll);

@@ -461,7 +461,7 @@ final class Calm {
     }
 
     /** A read of neighbours includes what lies between them. Only each request that this saves may cost one gap. */
-    private long gaps(List<SimulatedStore> stores, int packedFiles) {
+    static long gaps(List<SimulatedStore> stores, int packedFiles) {
         // A copy that was read twice says nothing about how many were read together.
         List<Integer> reads = stores.stream()
                 .flatMap(store -> store.packReads.stream())

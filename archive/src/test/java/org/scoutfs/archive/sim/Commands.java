@@ -206,6 +206,7 @@ final class Commands {
                                     || verifier.counts().damaged() == 0
                                             && (World.namesMissing(process.said(), world.statesOfLostPlaces())
                                                     || World.namesMissing(process.said(), overdue)
+                                                    || World.namesMissing(process.said(), store.forgottenStates())
                                                     || isDamageIn(process.said())),
                             "verify finds damage in the sound %s: %s",
                             store,

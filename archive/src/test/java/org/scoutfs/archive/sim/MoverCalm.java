@@ -62,9 +62,10 @@ final class MoverCalm {
             survive("release", "released", MoverSite::isReleased);
             site.request(BulkOrder.REQUEST_STAGE);
             long before = fetchedBytes();
+            world.stores.forEach(store -> store.packReads.clear());
             boolean faulty = survive("stage", "staged", MoverSite::isStaged);
             world.require(
-                    faulty || fetchedBytes() - before <= 3 * site.bytes(),
+                    faulty || fetchedBytes() - before <= 2 * site.bytes() + Calm.gaps(world.stores, site.all.size()),
                     "%d bytes were fetched to stage %d",
                     fetchedBytes() - before,
                     site.bytes());

@@ -24,6 +24,7 @@ import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.age.AgeChunks;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.MemoryStorage;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreOpener;
@@ -594,6 +595,11 @@ sealed class SimulatedStore permits TapeStore {
                 .filter(state -> !everHad.contains(state) && world.has(Feature.CLOCK_JUMPS))
                 .filter(state -> Math.abs(clockSeconds - state.unixSeconds()) >= TimeUnit.MINUTES.toSeconds(1))
                 .toList();
+    }
+
+    /** Returns the pruned states if the note of them was ever wrong. It may have been written anew meanwhile. */
+    List<CatalogState> forgottenStates() {
+        return wrong.wasWrong(ExpectedStates.STATES) ? List.copyOf(world.prunedStates) : List.of();
     }
 
     boolean hasEverHad(CatalogState state) {

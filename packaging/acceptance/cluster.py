@@ -8,7 +8,7 @@ from model import Folder, Model, contents
 from report import Report
 from sshhost import SshHost
 
-OWN_DIRECTORY = re.compile(r"acceptance-\d{8}-\d{6}")
+OWN_DIRECTORY = re.compile(r"acceptance-\d{8}-\d{6}(-\d+)?")
 STILL_MOUNTED = "The volume is still mounted."
 IDENTITY = ("sh", "-c", "cat /proc/sys/kernel/random/boot_id; readlink /proc/self/ns/net; :")
 HARDWARE = r"""scoutfs --version

@@ -585,7 +585,15 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     boolean wasDamaged(CatalogState state) throws IOException {
-        return !damagedSegments.isEmpty() && segments(state).stream().anyMatch(damagedSegments::contains);
+        for (String segment : world.hasDamagedState() || hasDamagedSegment() ? segments(state) : List.<String>of()) {
+            // One of two copiers may trust a damaged segment that the other has yet to read back and remove.
+            if (damagedSegments.contains(segment)
+                    || objects.info(segment) == null
+                            && world.stores.stream().anyMatch(other -> other.damagedSegments.contains(segment))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the states that this store has yet to get, and that a wrong clock takes for more than a minute old. */

@@ -11,6 +11,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.pool.Traffic;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.store.StoreStamps;
 import org.scoutfs.archive.tape.maintenance.Repack;
 import org.scoutfs.host.Simulation;
 
@@ -262,6 +263,8 @@ final class Turmoil {
         if (held.isEmpty()
                 || !life.advanceUntil(SECONDS.toNanos(10), agent::isEnded)
                 || agent.hasMetDriveFault
+                || agent.hasMetWrongControl
+                        && world.stores.stream().anyMatch(store -> store.wrong.wasWrong(StoreStamps.FOLDER))
                 || agent.isKilled()) {
             return;
         }

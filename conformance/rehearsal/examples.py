@@ -101,8 +101,6 @@ def rehearse(_: argparse.Namespace) -> None:
     at = archived_at("/projects/report")
     manual.follow("stores", "explain")
     manual.follow("archive", "archive status")
-    # This host has no systemd.
-    manual.take("archive", "systemctl enable")
 
     shell("scoutfs archive release /mnt/archive/home/results/b.dat")
     manual.follow("users", "state results", "stage results")

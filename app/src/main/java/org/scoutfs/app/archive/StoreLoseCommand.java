@@ -121,7 +121,7 @@ final class StoreLoseCommand extends VolumeStoresCommand {
     /** The store is given up already, so a failure here does not fail the command. */
     private static void reportLostVersions(VolumeStores stores, KnownStore lost, AgentLog log) {
         try (StoreSet remaining = stores.open(stores.settings())) {
-            log.plain(LostVersions.describe(lost.id(), new ArchiveContext(stores.volume(), remaining, log)));
+            log.plain(LostVersions.settle(lost.id(), new ArchiveContext(stores.volume(), remaining, log)));
         } catch (FsException | IOException e) {
             log.problem("it is not known which earlier versions only this store had: " + Reason.of(e));
         }

@@ -7,17 +7,18 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
-/** Tells an administrator which archived versions only a lost store had. */
+/** Tells an administrator which archived versions only a lost store had, and gives up the states that only it had. */
 public final class LostVersions {
     private LostVersions() {}
 
     /** Reads the catalog in the remaining stores, and returns a sentence. */
-    public static String describe(long lost, ArchiveContext remaining) throws FsException, IOException {
+    public static String settle(long lost, ArchiveContext remaining) throws FsException, IOException {
         StoreSet stores = remaining.stores();
         ArchiveSettings settings = stores.settings();
         Set<Long> gone = settings.ids(KnownStore.State.LOST::equals);
@@ -44,8 +45,14 @@ public final class LostVersions {
         String gap = !stores.missing().isEmpty()
                 ? Reason.of(stores.missing().getFirst().why())
                 : past.latest() == null ? "they have no state of this volume" : past.lost(0);
+        // The store may have died with states that were not copied yet. They would stop prune for all of keep-past.
+        boolean givesUp = stores.missing().isEmpty() && past.dropMissing();
+        for (ArchiveStore store : givesUp ? stores.all() : List.<ArchiveStore>of()) {
+            past.saveNote(store, 0);
+        }
         return "the states of the other stores name " + Counted.of(found[0], "archived version")
                 + " that only this store had" + (found[0] == 0 ? "" : ", with " + ByteSizes.humanSpaced(found[1]))
-                + (gap.isEmpty() ? "" : "; there may be more, since " + gap);
+                + (gap.isEmpty() ? "" : "; there may be more, since " + gap)
+                + (givesUp ? ". The missing states are given up with the store" : "");
     }
 }

@@ -143,9 +143,11 @@ public final class Past {
                 .min()
                 .orElse(Math.max(now, last.unixSeconds()));
         CatalogState next = null;
+        long plausibleStored = 0;
         for (CatalogState state : history.reversed()) {
             if (next != null) {
-                long end = Math.max(time, stored.getOrDefault(next, now));
+                long end = Math.max(
+                        Math.max(time, plausible.contains(next) ? 0 : plausibleStored), stored.getOrDefault(next, now));
                 long unit = now - end < MONTH ? HOUR : DAY;
                 ends.put(state, end);
                 if (now - end >= DAY
@@ -155,6 +157,7 @@ public final class Past {
                 }
             }
             time = plausible.contains(state) ? state.unixSeconds() : time;
+            plausibleStored = plausible.contains(state) ? stored.getOrDefault(state, now) : plausibleStored;
             begins.put(state, Math.max(time, stored.getOrDefault(state, now)));
             next = state;
         }
@@ -332,6 +335,14 @@ public final class Past {
         return source != null && source.location().equals(in.location());
     }
 
+    /** Stops expecting the states that no store has, and returns whether there were any. */
+    boolean dropMissing() {
+        boolean any = !missing.isEmpty();
+        missing.forEach(expected::drop);
+        missing.clear();
+        return any;
+    }
+
     /** Returns whether a state that {@link #read} has kept has a segment. */
     boolean needsSegment(String name) {
         return segments.contains(name);
@@ -385,8 +396,7 @@ public final class Past {
 
     /** Gives up the states that are missing or damaged. Those that are only cold, or of a later format, stay. */
     void discardLost() {
-        missing.forEach(expected::drop);
-        missing.clear();
+        boolean _ = dropMissing();
         damaged.forEach((state, why) -> {
             if (why instanceof DamagedObjectException && !(why instanceof LaterFormatException)) {
                 drop(state);

@@ -23,6 +23,7 @@ import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.rules.RuledVolume;
@@ -118,6 +119,24 @@ class CatalogRepairTest {
             assertThat(v.lines.toString())
                     .contains("repeat this when all stores answer")
                     .doesNotContain("no store has");
+        });
+    }
+
+    @Test
+    void theStatesThatOnlyALostStoreHadAreGivenUpWithIt() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.stop();
+            f.store(B).storage().delete(List.of(states(B).getLast().name()));
+            f.set(A, KnownStore.State.LOST);
+
+            assertThat(LostVersions.settle(A, f.context())).contains("given up with the store");
+
+            f.start();
+            f.awaitState(B);
+            v.pause(3700);
+            assertThat(f.verify(B, false).damaged()).as("%s", v.lines).isZero();
+            assertThat(f.prune(B).problems()).isZero();
         });
     }
 

@@ -153,9 +153,9 @@ class EarlierCopiesTest {
                     .openKnown(settings)
                     .toSet(settings);
             ArchiveContext context = new ArchiveContext(f.volume, rest, f.log);
-            assertThat(LostVersions.describe(f.packed.id(), context)).contains("name 1 archived version ", "2");
+            assertThat(LostVersions.settle(f.packed.id(), context)).contains("name 1 archived version ", "2");
             save();
-            assertThat(LostVersions.describe(f.packed.id(), context)).contains("name 0 archived versions");
+            assertThat(LostVersions.settle(f.packed.id(), context)).contains("name 0 archived versions");
         });
     }
 

@@ -429,7 +429,7 @@ class RetirementTest {
             v.stop();
             f.set(A, KnownStore.State.LOST);
 
-            assertThat(LostVersions.describe(A, f.context())).contains("name 1 archived version ");
+            assertThat(LostVersions.settle(A, f.context())).contains("name 1 archived version ");
 
             ObjectStorage past = f.store(B).storage();
             List<String> states = new ArrayList<>();

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.scoutfs.archive.pool.Neighbours;
+import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
@@ -270,7 +272,10 @@ final class ReadAhead {
             OfflineFile file = staging.offline(facts);
             boolean related = siblings.contains(file.ino())
                     || facts.stat().uid() == of.stat().uid();
-            if (related && kind.test(file) && file.bytes() <= room) {
+            // A file with a damaged copy may stay offline, and each recall nearby would fetch it again.
+            boolean damaged =
+                    ArchiveRecord.copies(facts).stream().anyMatch(copy -> DamagedCopies.isMarked(facts, copy));
+            if (related && !damaged && kind.test(file) && file.bytes() <= room) {
                 room -= file.bytes();
                 files.add(file);
             }

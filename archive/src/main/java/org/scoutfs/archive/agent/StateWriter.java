@@ -174,7 +174,7 @@ final class StateWriter implements AutoCloseable {
         }
         boolean ended = fresh.needState(volume);
         if (apart && ended && !hasLaterState(earlierSeq)) {
-            prepare();
+            prepare(earlierSeq);
             begun.published(volume, store.id(), keeper.publishEarlier());
         } else if (apart) {
             keeper.joinEarlier();
@@ -200,7 +200,7 @@ final class StateWriter implements AutoCloseable {
                         0,
                         inode.getValue().encode()));
             }
-            prepare();
+            prepare(keeper.seq());
             CatalogState _ = keeper.publish();
             if (!shortfall().isEmpty()) {
                 context.log().info(store.location() + ": " + shortfall());
@@ -220,11 +220,17 @@ final class StateWriter implements AutoCloseable {
         return marked != null && marked.seq() > seq;
     }
 
-    private void prepare() throws FsException, IOException {
+    /** @param seq that of the state to be published */
+    private void prepare(long seq) throws FsException, IOException {
         work.history().confirm();
         CatalogMark mark = CatalogMark.read(volume);
         if (mark == null || !mark.history().equals(begun.history())) {
             throw new IOException("a new history of the volume has begun meanwhile");
+        }
+        // The store may have hung since the last look. With the next number, a restore would prefer this earlier
+        // moment.
+        if (mark.isAfter(keeper.latest()) && hasLaterState(seq)) {
+            throw new IOException("another store has got a later state meanwhile");
         }
         if (mark.isAfter(keeper.latest())) {
             ExpectedStates.expectThrough(store.storage(), Objects.requireNonNull(mark.state()));

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.pool.ArchiveContext;
@@ -38,6 +39,9 @@ final class CatalogTurn {
     /** Whether the volume had unsaved changes when that time began. */
     private boolean overdue;
 
+    /** Since when this bucket has left a vacant turn to a directory; null if it has not since the last state. */
+    private @Nullable Long waitNanos;
+
     private long nextBeatNanos;
     private long nextDisplaceNanos;
 
@@ -56,6 +60,7 @@ final class CatalogTurn {
         CatalogMark read = CatalogMark.read(volume);
         CatalogMark mark = read == null ? CatalogMark.follow(volume, store, stores.host()) : read;
         if (!mark.equals(seen)) {
+            waitNanos = seen != null && Objects.equals(mark.state(), seen.state()) ? waitNanos : null;
             seen = mark;
             foundChanges(false);
         }
@@ -75,9 +80,11 @@ final class CatalogTurn {
         return !stores.isDown(store) && (vacant ? !waitsForDirectory() : overdue && isQuiet());
     }
 
+    /** A directory that is full takes the turn and gives it up again and again, so only a new state renews the wait. */
     private boolean waitsForDirectory() {
+        waitNanos = Objects.requireNonNullElse(waitNanos, quietNanos);
         return store.storage().isRemote()
-                && clock.nanoTime() - quietNanos < GRACE_NANOS
+                && clock.nanoTime() - waitNanos < GRACE_NANOS
                 && stores.all().stream().anyMatch(other -> !other.storage().isRemote() && !stores.isDown(other));
     }
 

@@ -314,7 +314,13 @@ final class StoredTree {
                     && had.ino == inode.ino()
                     && had.mode == inode.mode()
                     && had.xattrs.equals(inode.xattrs());
-            Contents contents = same ? contents(had, moment, copy) : null;
+            // A write that waited for its recall had no time yet when the state's moments were found.
+            boolean isLater = same
+                    && outcome == null
+                    && moment > moments.first()
+                    && had.contents.mtime != null
+                    && !had.contents.mtime.equals(copy.record.mtime());
+            Contents contents = same && !isLater ? contents(had, moment, copy) : null;
             if (contents != null) {
                 world.require(
                         outcome != null || contents.bytes.equals(had.contents.bytes) || had.contents.mtime == null,

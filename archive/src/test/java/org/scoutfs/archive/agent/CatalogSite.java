@@ -92,6 +92,9 @@ final class CatalogSite implements AutoCloseable {
     /** How long the stores take for an object with contents. */
     double copySeconds;
 
+    /** The time between two states for the agents that start next. */
+    int intervalSeconds = INTERVAL;
+
     private final Path directory;
     private long serial = 10;
 
@@ -102,7 +105,9 @@ final class CatalogSite implements AutoCloseable {
         FULL,
         HANGS,
         /** It answers until it gets the next state, and hangs then. */
-        HANGS_AT_A_STATE
+        HANGS_AT_A_STATE,
+        /** It hangs at the token that comes before each state. */
+        HANGS_AT_A_TOKEN
     }
 
     CatalogSite(Path directory) throws Exception {
@@ -343,7 +348,7 @@ final class CatalogSite implements AutoCloseable {
 
         private Agent agent(boolean once) {
             AgentOptions options =
-                    new AgentOptions("/volume", false, once, false, 1, 1, 5000, 1000, 1000 * INTERVAL, true);
+                    new AgentOptions("/volume", false, once, false, 1, 1, 5000, 1000, 1000L * intervalSeconds, true);
             AgentLog log = new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false);
             return new Agent(this::open, options, node.host, log, _ -> volume(), (_, _, _) -> Devices.NONE);
         }
@@ -390,6 +395,9 @@ final class CatalogSite implements AutoCloseable {
             requests.add(id + " " + method + " " + name);
             if (method.equals("put") && name.startsWith(CatalogState.FOLDER)) {
                 faults.replace(id, Fault.HANGS_AT_A_STATE, Fault.HANGS);
+            }
+            if (method.equals("put") && name.equals("history")) {
+                faults.replace(id, Fault.HANGS_AT_A_TOKEN, Fault.HANGS);
             }
             if (copySeconds > 0 && method.equals("create") && ObjectStorage.isContents(name)) {
                 pause(copySeconds);

@@ -140,6 +140,29 @@ class OneCatalogTest {
             site.await("the directory is written again", () -> site.mark().writer() == A);
             assertThat(site.undelete(B, "during")).isEqualTo("during");
             assertThat(site.catalog(A).histories()).hasSize(1);
+            if (fault == Fault.HANGS_AT_A_TOKEN) {
+                assertThat(site.catalog(B).allStates().stream()
+                                .map(CatalogState::seq)
+                                .toList())
+                        .isSorted();
+            }
+        });
+    }
+
+    @Test
+    void aFullDirectoryDoesNotKeepTheTurnFromABucket() throws Exception {
+        site.buckets.add(B);
+        site.intervalSeconds = 5;
+        site.run(() -> {
+            site.add(A, B);
+            site.first.start();
+            site.save("before", A, B);
+
+            site.faults.put(A, Fault.FULL);
+            long start = site.now();
+            site.save("during", B);
+
+            assertThat(site.now() - start).isLessThan(45);
         });
     }
 

@@ -7,6 +7,7 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
@@ -17,7 +18,7 @@ import org.scoutfs.error.Reason;
 public final class LostVersions {
     private LostVersions() {}
 
-    /** Reads the catalog in the remaining stores, and returns a sentence. */
+    /** Reads the catalog in the remaining stores, gives up the states that none has, and returns a sentence. */
     public static String settle(long lost, ArchiveContext remaining) throws FsException, IOException {
         StoreSet stores = remaining.stores();
         ArchiveSettings settings = stores.settings();
@@ -46,7 +47,9 @@ public final class LostVersions {
                 ? Reason.of(stores.missing().getFirst().why())
                 : past.latest() == null ? "they have no state of this volume" : past.lost(0);
         // The store may have died with states that were not copied yet. They would stop prune for all of keep-past.
-        boolean givesUp = stores.missing().isEmpty() && past.dropMissing();
+        boolean givesUp = stores.missing().isEmpty()
+                && stores.all().stream().allMatch(store -> Ownership.isOwner(remaining.volume(), store))
+                && past.dropMissing();
         for (ArchiveStore store : givesUp ? stores.all() : List.<ArchiveStore>of()) {
             past.saveNote(store, 0);
         }

@@ -227,13 +227,13 @@ final class StateWriter implements AutoCloseable {
         if (mark == null || !mark.history().equals(begun.history())) {
             throw new IOException("a new history of the volume has begun meanwhile");
         }
-        // The store may have hung since the last look. With the next number, a restore would prefer this earlier
-        // moment.
-        if (mark.isAfter(keeper.latest()) && hasLaterState(seq)) {
-            throw new IOException("another store has got a later state meanwhile");
-        }
         if (mark.isAfter(keeper.latest())) {
-            ExpectedStates.expectThrough(store.storage(), Objects.requireNonNull(mark.state()));
+            CatalogState marked = Objects.requireNonNull(mark.state());
+            // The store may have hung meanwhile. A restore would prefer an earlier moment that got the next number.
+            if (marked.seq() > seq) {
+                throw new IOException("another store has got a later state meanwhile");
+            }
+            ExpectedStates.expectThrough(store.storage(), marked);
             keeper.skipStates();
         }
     }

@@ -47,6 +47,11 @@ public final class DamagedCopies {
         return mark != null && mark.equals(markValue(record));
     }
 
+    /** Whether any copy that a record of this file refers to is marked as damaged. */
+    public static boolean isAnyMarked(FileFacts file) {
+        return ArchiveRecord.copies(file).stream().anyMatch(copy -> isMarked(file, copy));
+    }
+
     /** Whether the file has a mark of damage for a store, be it for its present copy or for a former one. */
     public static boolean hasMark(FileFacts file, ArchiveStore store) {
         return file.attribute(markName(store.id())) != null;

@@ -19,7 +19,6 @@ import org.scoutfs.archive.storage.RejectedObjectException;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
-import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
 /** Reports the files whose release is refused, and remembers them, so that a bad copy is not read again and again. */
@@ -59,7 +58,7 @@ final class Refusals {
         if (before != null
                 && before.records.equals(ArchiveRecord.copies(file.facts()))
                 && context.clock().nanoTime() - before.nanos < REFUSED_NANOS
-                && (!before.marked || isMarked(file.facts()))
+                && (!before.marked || DamagedCopies.isAnyMarked(file.facts()))
                 && !isLifted(before)) {
             return true;
         }
@@ -84,15 +83,11 @@ final class Refusals {
         }
     }
 
-    private static boolean isMarked(FileFacts file) {
-        return ArchiveRecord.copies(file).stream().anyMatch(copy -> DamagedCopies.isMarked(file, copy));
-    }
-
     private boolean isMarkedNow(long ino) {
         try {
             VolumeIndexes indexes = volume.indexes();
             return indexes != null
-                    && indexes.facts(List.of(ino), false, (_, _) -> {}).stream().anyMatch(Refusals::isMarked);
+                    && indexes.facts(List.of(ino), false, (_, _) -> {}).stream().anyMatch(DamagedCopies::isAnyMarked);
         } catch (FsException e) {
             return false;
         }

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.scoutfs.archive.pool.Neighbours;
-import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -273,9 +272,7 @@ final class ReadAhead {
             boolean related = siblings.contains(file.ino())
                     || facts.stat().uid() == of.stat().uid();
             // A file with a damaged copy may stay offline, and each recall nearby would fetch it again.
-            boolean damaged =
-                    ArchiveRecord.copies(facts).stream().anyMatch(copy -> DamagedCopies.isMarked(facts, copy));
-            if (related && !damaged && kind.test(file) && file.bytes() <= room) {
+            if (related && !DamagedCopies.isAnyMarked(facts) && kind.test(file) && file.bytes() <= room) {
                 room -= file.bytes();
                 files.add(file);
             }

@@ -78,7 +78,7 @@ class FullMetadataTest {
                 allowsWhatNeedsNone(vfs, full, keeper);
                 verify(vfs);
                 refusesWithoutCommits(mount);
-                removeHalf(vfs, full);
+                removeMost(vfs, full);
                 // What was removed is in log trees, and nobody waits for the merge.
                 SmallVolume.mkdir(vfs, "at once");
                 makeAgain(vfs, full, "again");
@@ -90,7 +90,7 @@ class FullMetadataTest {
                 Vfs vfs = mount.vfs();
                 long full = lookup(vfs, Vfs.ROOT_INO, "full");
                 verify(vfs);
-                removeHalf(vfs, full);
+                removeMost(vfs, full);
                 makeAgain(vfs, full, "once more");
                 verify(vfs);
             }
@@ -210,8 +210,9 @@ class FullMetadataTest {
         }
     }
 
-    private void removeHalf(Vfs vfs, long dir) throws FsException {
-        int left = complete.size() / 2;
+    /** The last transaction that found space has taken some of the reserve, which the first half only pays back. */
+    private void removeMost(Vfs vfs, long dir) throws FsException {
+        int left = complete.size() * 3 / 4;
         for (String name : complete.keySet().stream().limit(left).toList()) {
             long ino = lookup(vfs, dir, name);
             vfs.unlink(SmallVolume.ROOT, dir, SmallVolume.name(name));

@@ -379,6 +379,21 @@ public final class StoreSet implements AutoCloseable {
         return answering.isEmpty() ? stores : answering;
     }
 
+    /** Returns the name and the failure of a store that is missing or not among some; empty if there is none. */
+    public String whyAway(List<ArchiveStore> answering) {
+        if (!missing.isEmpty()) {
+            return Reason.of(missing.getFirst().why());
+        }
+        return stores.stream()
+                .filter(store -> !answering.contains(store))
+                .findFirst()
+                .map(store -> {
+                    IOException why = whyDown(store);
+                    return shown(store.id()) + ": " + (why == null ? "it does not answer" : Reason.of(why));
+                })
+                .orElse("");
+    }
+
     /** Whether a store has failed a moment ago, so that even a reader without another copy should not try it yet. */
     public boolean isPaused(ArchiveStore store) {
         return health(store).isPaused();

@@ -283,7 +283,8 @@ public final class Prune {
         if (!context.stores().missing().isEmpty() && !options.discardsPast) {
             throw new FsException(
                     Errno.EIO,
-                    "nothing is removed while a store is away, since it may have the latest states",
+                    "nothing is removed while a store is away, since it may have the latest states: "
+                            + context.stores().whyAway(context.stores().all()),
                     new Advice("prune again when it is back, or given up with 'scoutfs archive store lose'"));
         }
     }

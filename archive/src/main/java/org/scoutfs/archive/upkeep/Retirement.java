@@ -108,8 +108,7 @@ public final class Retirement {
 
             progress.begin("listing the copies that are needed");
             List<ArchiveStore> answering = new ArrayList<>(context.stores().answering(StoreSet.TIMEOUT_NANOS));
-            boolean allAnswer = context.stores().missing().isEmpty()
-                    && answering.containsAll(context.stores().all());
+            String away = context.stores().whyAway(answering);
             answering.removeIf(other -> !Ownership.isOwner(volume, other));
             ArchiveSettings settings = ArchiveSettings.read(volume);
             long cutOff = Prune.ofAllStores(settings, context.nowSeconds() - KeepPast.longest(settings, answering));
@@ -122,7 +121,7 @@ public final class Retirement {
             Transfer transfer = copyContents(wants, Promise.of(store.id(), settings, past, cutOff));
             volume.sync();
 
-            requireAll(allAnswer);
+            requireAll(away);
             Result result = new Result(
                     transfer.copies, transfer.bytes, past.after(cutOff).size(), transfer.failed + lostStates);
             if (result.failed == 0) {
@@ -143,17 +142,17 @@ public final class Retirement {
     }
 
     /** A store that is only lent to the volume has none of its states, but one that awaits its adoption may. */
-    private void requireAll(boolean allAnswer) throws FsException {
+    private void requireAll(String away) throws FsException {
         for (ArchiveStore other : context.stores().all()) {
             if (Ownership.awaitsAdoption(volume, other)) {
                 throw new FsException(Errno.EAGAIN, Ownership.adoptionText(other));
             }
         }
-        if (!allAnswer) {
+        if (!away.isEmpty()) {
             throw new FsException(
                     Errno.EAGAIN,
                     "the store " + context.stores().shown(store.id())
-                            + " is not retired yet, since another store is away, and may have the latest states",
+                            + " is not retired yet, since a store that may have the latest states is away: " + away,
                     new Advice("repeat this command when all stores answer"));
         }
     }

@@ -319,7 +319,9 @@ class RetirementTest {
             v.stop();
             f.hanging.add(C);
 
-            assertThatThrownBy(() -> retire(A, B)).hasMessageContaining("is not retired yet");
+            assertThatThrownBy(() -> retire(A, B))
+                    .hasMessageContaining("is not retired yet")
+                    .hasMessageMatching(".* is away: .*answer.*");
             assertThat(state(A)).isEqualTo(KnownStore.State.RETIRING);
 
             f.hanging.remove(C);

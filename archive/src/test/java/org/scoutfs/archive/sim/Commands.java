@@ -28,6 +28,7 @@ import org.scoutfs.archive.storage.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.agent.TapeWork;
 import org.scoutfs.archive.upkeep.Findings;
+import org.scoutfs.archive.upkeep.LostVersions;
 import org.scoutfs.archive.upkeep.Prune;
 import org.scoutfs.archive.upkeep.Retirement;
 import org.scoutfs.archive.upkeep.Verification;
@@ -80,7 +81,7 @@ final class Commands {
                 boolean releasedMeanwhile = name.equals("stage")
                         && message.startsWith("files go offline again")
                         && world.wishes.wasAnyReleasedAgainSince(start);
-                boolean damage = e instanceof DamagedObjectException && isDamageIn(message);
+                boolean damage = e instanceof DamagedObjectException && world.isDamageIn(message);
                 boolean otherHistory = name.equals("prune")
                         && e.getMessage().contains("is not pruned, since the volume went back")
                         && (world.restored || world.events.containsKey(Event.SNAPSHOT_ROLLBACK));
@@ -99,10 +100,6 @@ final class Commands {
         });
     }
 
-    private boolean isDamageIn(String message) {
-        return world.stores.stream().anyMatch(store -> store.isDamageIn(message));
-    }
-
     /**
      * Each file that a command names as failed has a damaged copy, or its line names damage or a fault.
      *
@@ -116,8 +113,8 @@ final class Commands {
             long ino = Long.parseLong(line.group(1));
             String why = line.group(2);
             world.require(
-                    world.stores.stream().anyMatch(store -> store.hasDamagedCopyOf(ino))
-                            || isDamageIn(why)
+                    world.hasDamagedCopyOf(ino)
+                            || world.isDamageIn(why)
                             || process.isFaultIn(why)
                             || why.contains("must be left to writers") && life.user.floodedNanos >= startNanos
                             || why.contains("something else releases it")
@@ -188,31 +185,12 @@ final class Commands {
 
     /** @param damaged gets how many copies and states are */
     ProcessLife verify(SimulatedStore store, boolean repair, Consumer<Long> damaged) {
-        long start = world.nanos.getAsLong();
         return start("verify", ProcessLife.Role.VERIFY, world.stores, (process, context) -> {
-            List<CatalogState> overdue = new ArrayList<>(store.overdueStates(process));
+            DamageReport report = new DamageReport(world, process, store);
             Findings verifier = TestUpkeep.verify(
                     context, context.stores().store(store.direct().id()), new Verification.Options(repair, true, null));
-            overdue.addAll(store.overdueStates(process));
+            report.requireCauses(verifier.damaged());
             if (verifier.damaged() > 0) {
-                // A new store gets no copy of a file that was lost before.
-                boolean lacksSources = world.damaged && store.addedNanos != Long.MIN_VALUE;
-                // A restored file may be in only one of the stores.
-                if (!world.restored || world.stores.size() == 1) {
-                    world.require(
-                            store.everDamaged
-                                    || process.isFaultIn(process.said())
-                                    || lacksSources
-                                    || verifier.counts().damaged() == 0
-                                            && (World.namesMissing(process.said(), world.statesOfLostPlaces())
-                                                    || World.namesMissing(process.said(), overdue)
-                                                    || World.namesMissing(process.said(), store.forgottenStates())
-                                                    || isDamageIn(process.said())),
-                            "verify finds damage in the sound %s: %s",
-                            store,
-                            process.said());
-                    requireReasons(process, ": ", 0, start);
-                }
                 world.count(Event.DAMAGE_FOUND);
             }
             if (process.said().contains("; made anew")) {
@@ -230,11 +208,8 @@ final class Commands {
             KeptPast past = pruning.keepSeconds() == Pruning.LONG_SECONDS ? new KeptPast(world) : null;
             Map<SimulatedStore, Prune.Result> done = new LinkedHashMap<>();
             keep(process, pruning.discards() ? Pruning.LONG_SECONDS : pruning.keepSeconds());
-            for (SimulatedStore store : pruning.dryRun() ? List.<SimulatedStore>of() : stores) {
-                store.hasUnfinishedPrune = true;
-                if (pruning.discards()) {
-                    store.beginDiscard(process);
-                }
+            if (pruning.discards() && !pruning.dryRun()) {
+                stores.forEach(store -> store.beginDiscard(process));
             }
             try {
                 Map<ArchiveStore, Prune.Result> all = new Prune(context, pruning.options())
@@ -249,7 +224,7 @@ final class Commands {
                 keep(process, Pruning.LONG_SECONDS);
             }
             for (SimulatedStore store : pruning.dryRun() ? List.<SimulatedStore>of() : stores) {
-                store.hasUnfinishedPrune = false;
+
                 count(done.get(store), pruning);
             }
             for (SimulatedStore store : stores) {
@@ -289,19 +264,14 @@ final class Commands {
         return start("retire", ProcessLife.Role.RETIRE, world.stores, (process, context) -> {
             StoreSet stores = context.stores();
             keep(process, Pruning.LONG_SECONDS);
+            DamageReport report = new DamageReport(world, process, heir);
             Retirement.Result result = new Retirement(
                             context,
                             stores.store(store.direct().id()),
                             stores.store(heir.direct().id()))
                     .run();
-            world.require(
-                    result.failed() == 0
-                            || store.everDamaged
-                            || world.hasDamagedState()
-                            || World.namesMissing(process.said(), world.statesOfLostPlaces())
-                            || process.isFaultIn(process.said()),
-                    "retire fails: %s",
-                    process.said());
+            report.requireCauses(result.failed());
+            store.isRetirementRefused = result.failed() > 0;
         });
     }
 
@@ -315,6 +285,15 @@ final class Commands {
             try (StoreSet stores = process.openNamed(world.stores, changed).toSet(changed)) {
                 stores.writeSettings(process.volume(), process.log);
             }
+        });
+    }
+
+    /** The end of {@code store lose}, which gives up the states that only the lost store had. */
+    ProcessLife settleLoss(SimulatedStore lost) {
+        return start("lose", ProcessLife.Role.RETIRE, world.stores, (_, context) -> {
+            List<CatalogState> gone = world.statesOfLostPlaces();
+            world.note(LostVersions.settle(lost.direct().id(), context));
+            world.givenUpStates.addAll(gone);
         });
     }
 

@@ -113,19 +113,25 @@ final class FinalPrune {
             for (SimulatedStore store : world.stores) {
                 calm.poll("an agent has verified " + store, 2 * VolumeLife.PROGRESS_NANOS, () -> {
                     VerifyState state = VerifyState.read(store.plain());
-                    return state != null && state.activeSeconds() >= start;
+                    return state != null && isSince(world, start, state.activeSeconds());
                 });
                 if (week > 0) {
                     calm.poll(
                             "an agent has pruned " + store,
                             VolumeLife.PROGRESS_NANOS,
-                            () -> PruneState.read(store.plain()).triedSeconds() >= start);
+                            () -> isSince(
+                                    world, start, PruneState.read(store.plain()).triedSeconds()));
                 }
             }
         }
         calm.stopAgents();
         life.change(Pruning.keep(Pruning.LONG_SECONDS, world.seconds()));
         world.count(Event.PRUNED_BY_AGENT);
+    }
+
+    /** A time in the future is that of an earlier run with a wrong clock. */
+    private static boolean isSince(World world, long start, long seconds) {
+        return seconds >= start && seconds <= world.seconds() + 1;
     }
 
     /** So that packs are mostly dead, and removed files are still in segments of the latest state. */

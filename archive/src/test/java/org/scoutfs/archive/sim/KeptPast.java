@@ -19,8 +19,11 @@ final class KeptPast {
     /** The copies that the stores had for their states when this was made. */
     private final Map<ArchiveRecord, SimulatedStore> versions = new LinkedHashMap<>();
 
+    private final int damages;
+
     KeptPast(World world) throws FsException, IOException {
         this.world = world;
+        this.damages = damages();
         for (SimulatedStore store : world.stores) {
             for (ArchiveRecord record :
                     records(store, state -> !store.hasGivenUp(state) && !world.prunedStates.contains(state))) {
@@ -29,6 +32,10 @@ final class KeptPast {
                 }
             }
         }
+    }
+
+    private int damages() {
+        return world.events.getOrDefault(Event.CATALOG_DAMAGED, 0);
     }
 
     /** Returns the records of the sound states of a store. */
@@ -57,7 +64,7 @@ final class KeptPast {
             ArchiveRecord record = version.getKey();
             SimulatedStore store = version.getValue();
             world.require(
-                    (named.contains(record.object()) || world.hasDamagedState())
+                    (named.contains(record.object()) || damages() > damages)
                             && (store.read(record) != null || store.wasDamaged(record)),
                     "%s has lost an archived version: %s",
                     store,

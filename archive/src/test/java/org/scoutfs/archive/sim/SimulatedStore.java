@@ -154,10 +154,8 @@ sealed class SimulatedStore permits TapeStore {
     /** Whether a host has ever seen a clone of it that lacked nothing. */
     boolean hasFreshClones;
 
-    /** Whether anything in this store was ever damaged. */
-    boolean everDamaged;
-    /** Whether a prune may have given states up, and not removed them. Their loss would be no damage. */
-    boolean hasUnfinishedPrune;
+    /** Whether the last attempt to retire it has named copies or states that cannot be read. */
+    boolean isRetirementRefused;
 
     /** The prune that is giving up the past of this store, or was killed at that. */
     @Nullable
@@ -507,7 +505,7 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     void noteDamage() {
-        everDamaged = true;
+
         world.damaged = true;
     }
 

@@ -64,15 +64,11 @@ final class StoreChanges {
         disturb.run();
         life.settle();
         if (!isRetired(store)) {
+            store.isRetirementRefused = false;
             life.finish(life.commands.retire(store, store.heir));
         }
         if (!isRetired(store)) {
-            world.require(
-                    store.everDamaged
-                            || world.hasDamagedState()
-                            || !world.statesOfLostPlaces().isEmpty(),
-                    "%s is not retired",
-                    store);
+            world.require(store.isRetirementRefused, "%s is not retired", store);
             setState(store, KnownStore.State.ACTIVE);
             store.heir = null;
             store.addedNanos = world.nanos.getAsLong();
@@ -104,6 +100,7 @@ final class StoreChanges {
         world.lost.add(store);
         setState(store, KnownStore.State.LOST);
         drop(store);
+        life.finish(life.commands.settleLoss(store));
         world.count(Event.STORE_LOST);
     }
 

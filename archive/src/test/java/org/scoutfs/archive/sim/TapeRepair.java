@@ -11,6 +11,7 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.jobs.LabelJob;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
+import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.maintenance.CartridgeCheck;
 import org.scoutfs.archive.tape.maintenance.Losses;
 import org.scoutfs.archive.tape.maintenance.Repack;
@@ -37,7 +38,9 @@ final class TapeRepair {
         for (Node file : world.history.now().files()) {
             ArchiveRecord record = life.cluster.call(() -> life.record(file, store));
             if (record != null && store.read(record) == null && life.cluster.call(() -> hasSource(file))) {
-                repairable.add(file);
+                if (isIndexed(record)) {
+                    repairable.add(file);
+                }
                 barcodes.addAll(store.unreadable(record));
             }
         }
@@ -63,6 +66,11 @@ final class TapeRepair {
             world.require(store.read(record) != null, "after a repack of %s, %s lacks %s", barcodes, store, file);
             world.count(Event.COPY_MADE_ANEW);
         }
+    }
+
+    /** Repack needs the index of a copy, which a bad block and an old warm place can take together. */
+    private boolean isIndexed(ArchiveRecord record) throws IOException {
+        return !store.data().pieces(TapeObject.origin(record.location())).isEmpty();
     }
 
     /** In the simulation. */

@@ -173,9 +173,7 @@ final class Turmoil {
         // An heir has the most kinds of control objects.
         SimulatedStore heir = world.retired.isEmpty() ? null : world.retired.getLast().heir;
         SimulatedStore store = heir != null && world.stores.contains(heir) ? heir : world.any(world.stores);
-        if (store.hasUnfinishedPrune) {
-            life.finish(life.commands.prune(world.stores, Pruning.atOnce(0, Pruning.LONG_SECONDS), _ -> {}));
-        }
+
         store.wrong.begin(world, store);
         if (world.oneIn(2)) {
             life.machines.forEach(life.agents::stop);

@@ -93,6 +93,9 @@ final class World {
     /** The states that a prune has deleted from any store. */
     final Set<CatalogState> prunedStates = new HashSet<>();
 
+    /** The states that were given up with a lost store. */
+    final Set<CatalogState> givenUpStates = new HashSet<>();
+
     /** The budget of each process for transfers. It is small enough to run out, and sets the size of batches. */
     long memoryBytes = 32L << 20;
 
@@ -161,19 +164,22 @@ final class World {
         return stores.stream().filter(store -> !(store instanceof TapeStore)).toList();
     }
 
-    /** Returns the states that only a lost store or a discarded clone has ever had. */
+    /** Returns the states that only a discarded clone has ever had, or a lost store until it is given up. */
     List<CatalogState> statesOfLostPlaces() {
         return published.keySet().stream()
+                .filter(state -> !givenUpStates.contains(state))
                 .filter(state ->
                         Stream.concat(stores.stream(), retired.stream()).noneMatch(store -> store.hasEverHad(state)))
                 .toList();
     }
 
-    /** Whether a message is about missing states, and the one that it names is among these. */
-    static boolean namesMissing(String message, List<CatalogState> states) {
-        return states.stream()
-                .anyMatch(state -> message.contains("has -%08x- in its name, in %s%s"
-                        .formatted(state.number(), CatalogState.FOLDER, state.history())));
+    /** Whether a message names an object or a segment that was damaged in any store. */
+    boolean isDamageIn(String message) {
+        return stores.stream().anyMatch(store -> store.isDamageIn(message));
+    }
+
+    boolean hasDamagedCopyOf(long ino) {
+        return stores.stream().anyMatch(store -> store.hasDamagedCopyOf(ino));
     }
 
     boolean hasDamagedState() {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.scoutfs.common.value.PastedText;
 
 /**
  * The loop of the fence agent. {@link #run} by one thread; {@link #stop} and {@link #reload} by any.
@@ -99,7 +100,7 @@ final class FencedService {
 
     private void show(FencedConfig shown) {
         log.info("configuration file " + shown.file());
-        shown.variables().forEach((name, value) -> log.info(name + "=" + value));
+        shown.variables().forEach((name, value) -> log.info(name + "=" + PastedText.explained(value)));
         try {
             for (Finding finding : SetupCheck.of(shown)) {
                 if (finding.kind() == Finding.Kind.WARNING || finding.kind() == Finding.Kind.PROBLEM) {

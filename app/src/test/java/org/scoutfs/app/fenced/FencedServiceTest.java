@@ -125,6 +125,17 @@ class FencedServiceTest {
     }
 
     @Test
+    void theLogNamesANoBreakSpaceBetweenArguments() throws Exception {
+        script("exit 0");
+        configure("SCOUTFS_FENCED_RUN_ARGS='-i\u00a0/key'");
+        start();
+
+        awaitLine("SCOUTFS_FENCED_RUN_ARGS=");
+
+        assertThat(seen.getLast()).contains("U+00A0, NO-BREAK SPACE");
+    }
+
+    @Test
     void successIsToldAndTheScriptKnowsWhom() throws Exception {
         script("env | grep ^SCOUTFS_FENCED_REQ | sort > \"$OUT\"; printf '%s|' \"$@\" >> \"$OUT\"");
         configure("export OUT='" + dir.resolve("out") + "'", "SCOUTFS_FENCED_RUN_ARGS='one  two'");

@@ -241,7 +241,12 @@ public final class OnlineFiles {
                 .filter(file -> file.state().online() > 0 && wanted.test(file))
                 .map(file -> lastResort ? file.forRelease(true) : file)
                 .toList();
-        if (!files.isEmpty() && !usesLoaded) {
+        // The mark of a wrong clock brings up a young file in each round, and a use can only make it younger.
+        long now = clock.wallTime().seconds();
+        if (!usesLoaded
+                && files.stream()
+                        .anyMatch(file -> file.ruled().lastUse(releaser.stores().all(), now)
+                                <= now - keep.applyAsLong(file.rule()))) {
             releaser.loadUses();
             usesLoaded = true;
         }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.rules.AgeClass;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.space.Pressure;
 import org.scoutfs.archive.space.SpaceMarks;
@@ -92,6 +93,32 @@ class ReleaseUnderPressureTest {
             assertThat(releaser(new SpaceDemand.Use(ino, 2L * PART)).releaseBehindReaders(Long.MAX_VALUE))
                     .isZero();
             assertThat(offline(ino)).containsExactly(new VolumeFile.Range(0, PART));
+        });
+    }
+
+    @Test
+    void aMarkOfAWrongClockCostsNoRequestsWhileItsFileIsYoung() throws Exception {
+        f.run(() -> {
+            long ino = archived("/file", 100);
+            v.set(ino, new IndexMark(IndexMark.Kind.ONLINE, AgeClass.DEFAULT, v.now() + 1_000_000).name(), "");
+            v.indexes().refresh();
+            ArchiveStore ofOtherHost = f.store(A);
+            ofOtherHost.uses().add(ino, v.now());
+            ofOtherHost.uses().save("other");
+            Releaser releaser = new Releaser(f.context(), _ -> false, false);
+            OnlineFiles online =
+                    new OnlineFiles(releaser, releaser.statuses().book(), new ReleasePolicy(1000, 0, 0, 0), v.clock());
+
+            online.beginRound();
+            online.releaseAged();
+            assertThat(releaser.stores().store(A).uses().last(ino))
+                    .as("the time that only a request tells")
+                    .isZero();
+
+            v.pause(1000);
+            online.beginRound();
+            online.releaseAged();
+            assertThat(releaser.stores().store(A).uses().last(ino)).isPositive();
         });
     }
 

@@ -13,6 +13,7 @@ import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.sim.KnownTree.Name;
 import org.scoutfs.archive.sim.KnownTree.Node;
 import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.PackIndex;
@@ -214,10 +215,12 @@ final class FinalPrune {
                 continue;
             }
             for (String name : contents(store).keySet()) {
-                if (name.startsWith(PackWriter.PREFIX)
+                if (ArchiveStore.holdsCopies(name)
                         && !living.containsKey(name)
-                        && PackIndex.read(store.plain(), store.plain().info(name)).stream()
-                                .anyMatch(copy -> copy.name().equals(record.object()))) {
+                        && store.direct().copiesIn(store.plain().info(name)).stream()
+                                .anyMatch(copy ->
+                                        copy.name().ino() == record.object().ino()
+                                                && copy.name().version() == record.version())) {
                     living.put(name, store.objectBytes(record) + OBJECT_BYTES);
                 }
             }

@@ -81,7 +81,9 @@ final class Commands {
                 boolean releasedMeanwhile = name.equals("stage")
                         && message.startsWith("files go offline again")
                         && world.wishes.wasAnyReleasedAgainSince(start);
-                boolean damage = e instanceof DamagedObjectException && world.isDamageIn(message);
+                boolean damage = e instanceof DamagedObjectException
+                        && (world.isDamageIn(message)
+                                || DamageReport.namesMissing(message, world.statesOfLostPlaces()));
                 boolean otherHistory = name.equals("prune")
                         && e.getMessage().contains("is not pruned, since the volume went back")
                         && (world.restored || world.events.containsKey(Event.SNAPSHOT_ROLLBACK));

@@ -1,6 +1,7 @@
 package org.scoutfs.archive.sim;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -55,7 +56,7 @@ final class DamageReport {
                                 || process.isFaultIn(line)
                                 || (isOfCopy
                                         ? world.hasDamagedCopyOf(Long.parseLong(copy.group(1)))
-                                        : namesAbsent(line)),
+                                        : namesMissing(line, absent)),
                         "%s reports what is sound in %s: %s",
                         process.role,
                         store,
@@ -69,8 +70,9 @@ final class DamageReport {
                 process.said());
     }
 
-    private boolean namesAbsent(String line) {
-        return absent.stream()
+    /** Whether a message is about missing states, and the one that it names is among these. */
+    static boolean namesMissing(String line, Collection<CatalogState> states) {
+        return states.stream()
                 .anyMatch(state -> line.contains("has -%08x- in its name, in %s%s"
                         .formatted(state.number(), CatalogState.FOLDER, state.history())));
     }

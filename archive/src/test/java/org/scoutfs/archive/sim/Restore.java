@@ -212,8 +212,8 @@ final class Restore {
             if (other != null
                     && !ties
                     && !renewed
-                    && !world.misdated.contains(state)
-                    && !world.misdated.contains(other)) {
+                    && !world.misdated.containsKey(state)
+                    && !world.misdated.containsKey(other)) {
                 TreeHistory.Span moments = new StoredTree(world, store, other, List.of(store)).moments;
                 world.require(
                         chosen.moments.last() >= moments.first(),

@@ -313,7 +313,7 @@ sealed class SimulatedStore permits TapeStore {
         } else if (state != null
                 && world.published.putIfAbsent(state, world.history.last()) == null
                 && Math.abs(state.unixSeconds() - world.seconds()) > MAX_STATE_SECONDS) {
-            world.misdated.add(state);
+            world.misdated.put(state, world.seconds());
         }
     }
 
@@ -327,9 +327,9 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     private boolean wasLate(CatalogState state) {
-        return state.unixSeconds() < discardedSeconds
-                && !publishedBeforeDiscard.contains(state)
-                && !world.misdated.contains(state);
+        Long arrived = world.misdated.get(state);
+        return (arrived == null ? state.unixSeconds() : arrived - MAX_STATE_SECONDS) < discardedSeconds
+                && !publishedBeforeDiscard.contains(state);
     }
 
     /** Notes which states a prune that has ended may have given up: all but the latest, unless the store was full. */

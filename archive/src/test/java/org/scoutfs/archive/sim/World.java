@@ -84,8 +84,8 @@ final class World {
     /** Each state of the catalog, with the last moment that there was when the first store got it. */
     final Map<CatalogState, Integer> published = new LinkedHashMap<>();
 
-    /** The states whose time is not that at which the volume had their tree. */
-    final Set<CatalogState> misdated = new HashSet<>();
+    /** The states whose time is not that at which the volume had their tree, each with the true time of its arrival. */
+    final Map<CatalogState, Long> misdated = new HashMap<>();
 
     /** The moments that each state was found to be of. */
     final Map<CatalogState, TreeHistory.Span> found = new HashMap<>();

@@ -64,6 +64,9 @@ public final class Past {
     private final SortedMap<HistoryId, BitSet> missing;
     private final @Nullable CatalogMark mark;
 
+    /** Each state, with the Unix time at which the first store got it. */
+    private final NavigableMap<CatalogState, Long> stored = new TreeMap<>();
+
     /** Each state, with the Unix time at which it has surely begun. */
     private final NavigableMap<CatalogState, Long> begins = new TreeMap<>();
 
@@ -96,7 +99,6 @@ public final class Past {
             expected.add(store.catalogStorage());
         }
         Map<HistoryId, Integer> reached = expected.reached();
-        NavigableMap<CatalogState, Long> stored = new TreeMap<>();
         for (ArchiveStore store : stores.stream()
                 .sorted(Comparator.comparing(one -> one.storage().isRemote()))
                 .toList()) {
@@ -112,15 +114,15 @@ public final class Past {
         }
         missing = expected.missing(reached, stored.keySet());
         List<List<CatalogState>> histories = Catalog.histories(stored.keySet());
-        histories.forEach(history -> findPlausible(history, stored, now));
-        histories.forEach(history -> date(history, stored, now));
+        histories.forEach(history -> findPlausible(history, now));
+        histories.forEach(history -> date(history, now));
         for (List<CatalogState> history : histories) {
             CatalogState last = history.getLast();
             ends.put(last, isCurrent(last) ? Long.MAX_VALUE : beginAfter(last));
         }
     }
 
-    private void findPlausible(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
+    private void findPlausible(List<CatalogState> history, long now) {
         long time = plausible.stream()
                 .filter(history.getFirst()::follows)
                 .mapToLong(CatalogState::unixSeconds)
@@ -135,7 +137,7 @@ public final class Past {
         }
     }
 
-    private void date(List<CatalogState> history, Map<CatalogState, Long> stored, long now) {
+    private void date(List<CatalogState> history, long now) {
         CatalogState last = history.getLast();
         long time = plausible.stream()
                 .filter(later -> !isCurrent(last) && later.follows(last))
@@ -182,6 +184,11 @@ public final class Past {
     /** Returns the copies of the catalog, the cheapest to read first. */
     List<Catalog> catalogs() {
         return catalogs;
+    }
+
+    /** Returns a Unix time at which a state was not yet in any store, even if its agent's clock was ahead. */
+    long before(CatalogState state) {
+        return Math.min(state.unixSeconds(), stored.getOrDefault(state, 0L)) - 1;
     }
 
     /** Returns the Unix time until which a state describes the volume. */

@@ -306,7 +306,7 @@ public final class Prune {
                 withHorizons(ArchiveSettings.read(volume)),
                 now,
                 now - keepPast,
-                latest == null || options.discardsPast || !agentRuns ? Long.MAX_VALUE : latest.unixSeconds() - 1,
+                latest == null || options.discardsPast || !agentRuns ? Long.MAX_VALUE : past.before(latest),
                 past,
                 latest == null ? new HistoryId(0, 0) : latest.history(),
                 new Witness(volume, all, host).after(latest));

@@ -30,6 +30,7 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.StoreOpener;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.History;
+import org.scoutfs.archive.roster.TestRoster;
 import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.CopyLocation;
@@ -87,6 +88,22 @@ class PruneTest {
         f.pass(98);
         assertThat(f.prune(101, 0).objects()).isZero();
         assertThat(f.prune(100, 0).objects()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 365 * DAY})
+    void aCopyStaysThatTheNextStateOfAnAgentMayName(long skew) throws Exception {
+        make(4);
+        f.stateSkew = skew;
+        f.publish();
+        f.volume.unlink(f.archived(100));
+        f.pass(10);
+        Map<String, String> agent = TestRoster.runningOn(f.volume.ident());
+
+        f.volume.root.moreRecords.putAll(agent);
+        assertThat(f.prune().objects()).isZero();
+        f.volume.root.moreRecords.keySet().removeAll(agent.keySet());
+        assertThat(f.prune().objects()).isOne();
     }
 
     @Test

@@ -157,6 +157,9 @@ sealed class SimulatedStore permits TapeStore {
     /** Whether the last attempt to retire it has named copies or states that cannot be read. */
     boolean isRetirementRefused;
 
+    /** The states that a prune has deleted after this store had refused a write, such as the note of them. */
+    final Set<CatalogState> unnotedStates = new HashSet<>();
+
     /** The prune that is giving up the past of this store, or was killed at that. */
     @Nullable
     ProcessLife discarding;
@@ -603,9 +606,9 @@ sealed class SimulatedStore permits TapeStore {
                 .toList();
     }
 
-    /** Returns the pruned states if the note of them was ever wrong. It may have been written anew meanwhile. */
+    /** Returns the pruned states whose note was refused or ever wrong. It may have been written anew meanwhile. */
     List<CatalogState> forgottenStates() {
-        return wrong.wasWrong(ExpectedStates.STATES) ? List.copyOf(world.prunedStates) : List.of();
+        return List.copyOf(wrong.wasWrong(ExpectedStates.STATES) ? world.prunedStates : unnotedStates);
     }
 
     boolean hasEverHad(CatalogState state) {

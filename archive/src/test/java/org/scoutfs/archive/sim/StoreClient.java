@@ -289,6 +289,9 @@ final class StoreClient implements ObjectStorage {
             store.changed(name);
             if (name.startsWith(CatalogState.FOLDER) && process.isPruning()) {
                 world().prunedStates.add(CatalogState.parse(name));
+                if (process.faultyStores.contains(store)) {
+                    store.unnotedStates.add(CatalogState.parse(name));
+                }
             }
             if (store.versioned && SimulatedStore.isContents(name)) {
                 world().count(Event.DELETED_IN_VERSIONED_STORE);

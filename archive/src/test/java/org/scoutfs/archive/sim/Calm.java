@@ -187,10 +187,10 @@ final class Calm {
         agents.startAll(false);
     }
 
-    private static long damagedStates(SimulatedStore store) throws IOException {
+    private long damagedStates(SimulatedStore store) throws IOException {
         long damaged = 0;
         for (CatalogState state : store.catalog().states()) {
-            damaged += store.wasDamaged(state) ? 1 : 0;
+            damaged += store.wasDamaged(state) && !world.prunedStates.contains(state) ? 1 : 0;
         }
         return damaged;
     }

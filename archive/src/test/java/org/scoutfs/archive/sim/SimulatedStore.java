@@ -355,7 +355,9 @@ sealed class SimulatedStore permits TapeStore {
         if (discarding != null && discarding.isEnded()) {
             endDiscard(discarding);
         }
+        // Another store gives a pruned state back if the only note of that is lost.
         return discarded.contains(state)
+                || wrong.wasWrong(ExpectedStates.STATES) && world.prunedStates.contains(state)
                 || wasLate(state)
                 || discarding != null && discardable(discarding).contains(state);
     }

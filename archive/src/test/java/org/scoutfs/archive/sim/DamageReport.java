@@ -1,5 +1,7 @@
 package org.scoutfs.archive.sim;
 
+import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.report.LocalTimes;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
@@ -55,7 +57,7 @@ final class DamageReport {
                         world.isDamageIn(line)
                                 || process.isFaultIn(line)
                                 || (isOfCopy
-                                        ? world.hasDamagedCopyOf(Long.parseLong(copy.group(1)))
+                                        ? world.hasDamagedCopyOf(Long.parseLong(copy.group(1))) || isOfPrunedState(line)
                                         : namesMissing(line, absent)),
                         "%s reports what is sound in %s: %s",
                         process.role,
@@ -70,7 +72,12 @@ final class DamageReport {
                 process.said());
     }
 
-    /** Whether a message is about missing states, and the one that it names is among these. */
+    /** Another store gives a pruned state back, without its contents, if the only note of the drop is lost. */
+private boolean isOfPrunedState(String line) {
+  return store.wrong.wasWrong(ExpectedStates.STATES) && world.prunedStates.stream().anyMatch(state -> line.contains("as the state of " + LocalTimes.text(state.unixSeconds())));
+}
+
+/** Whether a message is about missing states, and the one that it names is among these. */
     static boolean namesMissing(String line, Collection<CatalogState> states) {
         return states.stream()
                 .anyMatch(state -> line.contains("has -%08x- in its name, in %s%s"

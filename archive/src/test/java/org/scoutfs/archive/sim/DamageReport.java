@@ -1,7 +1,5 @@
 package org.scoutfs.archive.sim;
 
-import org.scoutfs.archive.catalog.ExpectedStates;
-import org.scoutfs.archive.report.LocalTimes;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
@@ -9,6 +7,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.report.LocalTimes;
 
 /** Checks that each line in which verify or retire reports damage has a cause of its own. */
 final class DamageReport {
@@ -73,11 +73,13 @@ final class DamageReport {
     }
 
     /** Another store gives a pruned state back, without its contents, if the only note of the drop is lost. */
-private boolean isOfPrunedState(String line) {
-  return store.wrong.wasWrong(ExpectedStates.STATES) && world.prunedStates.stream().anyMatch(state -> line.contains("as the state of " + LocalTimes.text(state.unixSeconds())));
-}
+    private boolean isOfPrunedState(String line) {
+        return store.wrong.wasWrong(ExpectedStates.STATES)
+                && world.prunedStates.stream()
+                        .anyMatch(state -> line.contains("as the state of " + LocalTimes.text(state.unixSeconds())));
+    }
 
-/** Whether a message is about missing states, and the one that it names is among these. */
+    /** Whether a message is about missing states, and the one that it names is among these. */
     static boolean namesMissing(String line, Collection<CatalogState> states) {
         return states.stream()
                 .anyMatch(state -> line.contains("has -%08x- in its name, in %s%s"

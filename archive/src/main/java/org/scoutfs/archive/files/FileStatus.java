@@ -11,6 +11,7 @@ import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.record.GivenSum;
 import org.scoutfs.archive.record.OfflineContents;
+import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -75,9 +76,12 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
         return record != null && record.covers(state()) ? record : null;
     }
 
-    /** Whether the archiver of a store has to copy the file. A damaged copy is replaced only by a repair. */
+    /** Whether the archiver of a store has to copy the file. It replaces a damaged copy only if a repair asks it to. */
     public boolean needsCopyIn(ArchiveStore store) {
-        return hasContents() && rule.includes(store.id()) && current(store) == null;
+        ArchiveRecord copy = current(store);
+        return hasContents()
+                && rule.includes(store.id())
+                && (copy == null || isDamaged(copy) && Exclusion.isMarked(facts, store.id()));
     }
 
     /** Returns the copies of the present contents that count. */

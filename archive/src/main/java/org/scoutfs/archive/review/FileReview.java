@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.DamagedCopies;
 import org.scoutfs.archive.rules.AgeClass;
 import org.scoutfs.archive.rules.Exclusion;
 import org.scoutfs.archive.rules.GatewayFlags;
@@ -147,16 +148,18 @@ public final class FileReview {
 
     /**
      * Returns the marks that the file should keep to show that a rule has excluded it from a store, updated for its
-     * present rule. Only the archiver of a store creates such marks. This needs no open store, because the store may be
-     * unavailable.
+     * present rule. Only the archiver of a store and repack create such marks. This needs no open store, because the
+     * store may be unavailable.
      */
     private List<IndexMark> exclusions() {
         Set<Long> named = file.rule().stores();
         List<IndexMark> wanted = new ArrayList<>();
         for (IndexMark mark : facts.marks(Kind.EXCLUDED)) {
             boolean due = named == null || named.stream().anyMatch(store -> Exclusion.isOf(mark, store));
-            boolean copied =
-                    facts.stat().size() == 0 || copies().stream().anyMatch(copy -> Exclusion.isOf(mark, copy.store()));
+            boolean copied = facts.stat().size() == 0
+                    || copies().stream()
+                            .anyMatch(
+                                    copy -> Exclusion.isOf(mark, copy.store()) && !DamagedCopies.isMarked(facts, copy));
             if (!due || !copied) {
                 wanted.add(Exclusion.mark(mark.low(), due));
             }

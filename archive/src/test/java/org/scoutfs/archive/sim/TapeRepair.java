@@ -11,7 +11,6 @@ import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord.State;
 import org.scoutfs.archive.tape.jobs.LabelJob;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
-import org.scoutfs.archive.tape.layout.TapeObject;
 import org.scoutfs.archive.tape.maintenance.CartridgeCheck;
 import org.scoutfs.archive.tape.maintenance.Losses;
 import org.scoutfs.archive.tape.maintenance.Repack;
@@ -24,6 +23,9 @@ final class TapeRepair {
     private final VolumeLife life;
     private final TapeRoom room;
     private final TapeStore store;
+
+    /** Whether repack has left copies to the agent, because their indexes are lost. */
+    private boolean rewrites;
 
     TapeRepair(World world, VolumeLife life, TapeStore store) {
         this.world = world;
@@ -38,9 +40,7 @@ final class TapeRepair {
         for (Node file : world.history.now().files()) {
             ArchiveRecord record = life.cluster.call(() -> life.record(file, store));
             if (record != null && store.read(record) == null && life.cluster.call(() -> hasSource(file))) {
-                if (isIndexed(record)) {
-                    repairable.add(file);
-                }
+                repairable.add(file);
                 barcodes.addAll(store.unreadable(record));
             }
         }
@@ -62,15 +62,17 @@ final class TapeRepair {
             repack(barcode);
         }
         for (Node file : repairable) {
+            if (rewrites) {
+                new Calm(world, life)
+                        .poll(
+                                "the agent has written " + file + " again",
+                                VolumeLife.PROGRESS_NANOS,
+                                () -> store.read(life.cluster.call(() -> life.record(file, store))) != null);
+            }
             ArchiveRecord record = life.cluster.call(() -> life.record(file, store));
             world.require(store.read(record) != null, "after a repack of %s, %s lacks %s", barcodes, store, file);
             world.count(Event.COPY_MADE_ANEW);
         }
-    }
-
-    /** Repack needs the index of a copy, which a bad block and an old warm place can take together. */
-    private boolean isIndexed(ArchiveRecord record) throws IOException {
-        return !store.data().pieces(TapeObject.origin(record.location())).isEmpty();
     }
 
     /** In the simulation. */
@@ -98,6 +100,7 @@ final class TapeRepair {
     private String run(String kind, List<String> arguments) {
         ProcessLife command = TapeCommands.start(world, life, store, kind, arguments);
         life.await(kind + " ends", command::isEnded);
+        rewrites |= command.said().contains("to tape again");
         return command.said();
     }
 }

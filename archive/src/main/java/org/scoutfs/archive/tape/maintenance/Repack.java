@@ -139,7 +139,8 @@ public final class Repack {
         requireSeenOrLost(checked);
         boolean emptied = isEmptied(checked, members, readBack);
         // A trusted cartridge was just read to its end, so its indexes show all that it has.
-        boolean indexed = checked.isTrusted() || new MissingCopies(job, checked).areAllIndexed();
+        boolean indexed = checked.isTrusted()
+                || new MissingCopies(job, checked, !members.filesWithoutIndex().isEmpty()).areAllIndexed();
         if (!emptied || !indexed) {
             TapeDamage.removeRepaired(job);
             job.print(barcode + ": " + copied + "is kept");
@@ -273,9 +274,8 @@ public final class Repack {
                                     + " 'scoutfs tape verify' takes it back. A file that is replaced or removed is no"
                                     + " longer needed once 'scoutfs archive prune' has dropped its copy"));
         }
-        // An unseen cartridge has only the indexes that recalls have read. MissingCopies answers for the rest.
-        boolean lacksIndex =
-                !source.is(State.UNSEEN) && !members.filesWithoutIndex().isEmpty();
+        // Any other cartridge may never give its indexes back, so MissingCopies answers for it.
+        boolean lacksIndex = source.isTrusted() && !members.filesWithoutIndex().isEmpty();
         if (lacksIndex) {
             job.problem(label.barcode() + ": the store lacks the index of tape file "
                     + members.filesWithoutIndex().getFirst()

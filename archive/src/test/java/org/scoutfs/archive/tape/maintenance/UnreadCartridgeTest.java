@@ -24,6 +24,7 @@ import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.Scope;
+import org.scoutfs.format.IndexMark;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.sim.Timing;
 
@@ -134,6 +135,32 @@ class UnreadCartridgeTest {
             jobs.store().storage().delete(jobs.names("tape/archives/"));
             succeeds("lose", "A0");
             assertThat(fails("repack", "A0")).contains("thesis", "is kept");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copiesWithoutAnIndexAreWrittenAgainAndTheirCartridgeIsRetired(boolean released) throws Exception {
+        run(() -> {
+            jobs.remove("thesis", file);
+            site.addDirectoryStore("disk");
+            long other = site.create("other", 2000);
+            site.archive();
+            site.release(released ? List.of(other) : List.of());
+            jobs.store().storage().delete(jobs.names("tape/archives/"));
+            succeeds("lose", "A0");
+
+            assertThat(fails("repack", "A0")).contains("the agent writes 1 file to tape again", "is kept");
+            site.archive();
+
+            assertThat(jobs.barcodes(other)).containsExactly("A1");
+            assertThat(FileStatus.seenByUser(site.facts(other)).copies()).hasSize(2);
+            assertThat(site.facts(other).marks(IndexMark.Kind.EXCLUDED)).isEmpty();
+            assertThat(fails("repack", "A0")).contains("of a kept state");
+            jobs.prune(false);
+            assertThat(succeeds("repack", "A0")).contains("is retired");
+            site.archive();
+            assertThat(jobs.store().damage().inos()).isEmpty();
         });
     }
 

@@ -40,9 +40,10 @@ public final class CatalogCopier {
     /**
      * Copies the states of other stores that this one lacks, the newest first, and then their notes.
      *
+     * @param expected has the numbers that the volume knows to be dropped; the notes of the stores are added to it
      * @param problems receives a message for each state of which no store has a sound copy
      */
-    public void catchUp(List<Catalog> from, Consumer<String> problems) throws IOException {
+    public void catchUp(List<Catalog> from, ExpectedStates expected, Consumer<String> problems) throws IOException {
         known = List.of();
         NavigableSet<CatalogState> lacking = new TreeSet<>();
         for (Catalog other : from) {
@@ -51,7 +52,7 @@ public final class CatalogCopier {
         List<CatalogState> own = to.allStates();
         own.forEach(lacking::remove);
         // Prune notes a state before it deletes it, so notes that are read after the listings explain each gap.
-        ExpectedStates expected = new ExpectedStates().add(storage);
+        expected.add(storage);
         for (Catalog other : from) {
             expected.add(other.storage());
         }

@@ -1,14 +1,16 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Fields;
 import org.scoutfs.error.Counted;
@@ -19,7 +21,8 @@ import org.scoutfs.error.Counted;
  * <p>The states of a history have consecutive numbers. One note has the number of the state that the store got last.
  * The other has for each history a number that it has reached, and the numbers that prune has dropped. Both only grow,
  * so the notes of several stores are combined by {@link #add}. They are outside of the catalog's folder, so that they
- * outlast its loss. Of a history that the second note lacks, only the last state is expected.
+ * outlast its loss. Of a history that the second note lacks, only the last state is expected. The volume keeps the
+ * dropped numbers too, for a store that loses or refuses its note.
  */
 public final class ExpectedStates {
     public static final String STATES = "expected/states";
@@ -31,10 +34,18 @@ public final class ExpectedStates {
 
     public static final List<String> NOTES = List.of(STATES, LAST);
 
+    /** These limits keep the text for the volume within one attribute. */
+    private static final int VOLUME_HISTORIES = 20;
+
+    private static final int VOLUME_RUNS = 100;
+
     /** The highest number that is known of each history. */
     private final SortedMap<HistoryId, Integer> reached = new TreeMap<>();
 
     private final SortedMap<HistoryId, BitSet> dropped = new TreeMap<>();
+
+    /** The histories of which all states are expected, except the dropped ones. */
+    private final NavigableSet<HistoryId> whole = new TreeSet<>();
 
     /** Adds what the notes of a store say. A note that is lost or damaged says nothing. */
     public ExpectedStates add(ObjectStorage storage) throws IOException {
@@ -45,14 +56,27 @@ public final class ExpectedStates {
         Fields note = Fields.read(storage, STATES);
         for (String line : note == null ? List.<String>of() : note.list("history")) {
             String[] words = line.split(" ", -1);
-            BitSet numbers = new BitSet();
-            for (int i = 2; i + 1 < words.length; i += 2) {
-                numbers.set(Integer.parseInt(words[i]), Integer.parseInt(words[i + 1]) + 1);
-            }
             expect(HistoryId.parse(words[0]), Integer.parseInt(words[1]));
-            drop(HistoryId.parse(words[0]), numbers);
+            drop(HistoryId.parse(words[0]), runs(words));
         }
         return this;
+    }
+
+    /** Adds the numbers in a text of {@link #droppedText}. It makes no state expected. */
+    public ExpectedStates addDropped(String text) {
+        text.lines()
+                .map(line -> line.split(" ", -1))
+                .forEach(words -> dropped.computeIfAbsent(HistoryId.parse(words[0]), _ -> new BitSet())
+                        .or(runs(words)));
+        return this;
+    }
+
+    private static BitSet runs(String[] words) {
+        BitSet numbers = new BitSet();
+        for (int i = 2; i + 1 < words.length; i += 2) {
+            numbers.set(Integer.parseInt(words[i]), Integer.parseInt(words[i + 1]) + 1);
+        }
+        return numbers;
     }
 
     /** Says that a history has had a state with this number. */
@@ -63,6 +87,7 @@ public final class ExpectedStates {
     /** Expects all states of a history from now on, except those with these numbers. */
     public void drop(HistoryId history, BitSet numbers) {
         expect(history, numbers.length() - 1);
+        whole.add(history);
         dropped.computeIfAbsent(history, _ -> new BitSet()).or(numbers);
     }
 
@@ -114,13 +139,13 @@ public final class ExpectedStates {
         through.forEach((history, last) -> {
             BitSet there = present.getOrDefault(history, new BitSet());
             BitSet lacking = new BitSet();
-            if (dropped.containsKey(history)) {
+            if (whole.contains(history)) {
                 lacking.set(0, last + 1);
-                lacking.andNot(dropped.get(history));
             } else if (last >= there.length()) {
                 lacking.set(last);
             }
             lacking.andNot(there);
+            lacking.andNot(dropped(history));
             if (!lacking.isEmpty()) {
                 missing.put(history, lacking);
             }
@@ -137,17 +162,29 @@ public final class ExpectedStates {
 
     /** Returns the text of the note {@link #STATES}. */
     public byte[] encode() {
-        List<String> lines = new ArrayList<>();
-        dropped.forEach((history, numbers) -> {
-            StringBuilder line = new StringBuilder(history + " " + reached.get(history));
-            for (int first = numbers.nextSetBit(0);
-                    first >= 0;
-                    first = numbers.nextSetBit(numbers.nextClearBit(first))) {
-                line.append(' ').append(first).append(' ').append(numbers.nextClearBit(first) - 1);
-            }
-            lines.add(line.toString());
-        });
+        List<String> lines =
+                whole.stream().map(history -> line(history, Integer.MAX_VALUE)).toList();
         return new Fields().withList("history", lines).encode();
+    }
+
+    /** Returns the oldest runs of dropped numbers in the latest histories. The first run has the expired states. */
+    public String droppedText() {
+        return dropped.reversed().keySet().stream()
+                .filter(history -> !dropped(history).isEmpty())
+                .limit(VOLUME_HISTORIES)
+                .map(history -> line(history, VOLUME_RUNS) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private String line(HistoryId history, int maxRuns) {
+        BitSet numbers = dropped(history);
+        StringBuilder line = new StringBuilder(history + " " + reached.getOrDefault(history, numbers.length() - 1));
+        for (int first = numbers.nextSetBit(0), run = 0;
+                first >= 0 && run < maxRuns;
+                first = numbers.nextSetBit(numbers.nextClearBit(first)), run++) {
+            line.append(' ').append(first).append(' ').append(numbers.nextClearBit(first) - 1);
+        }
+        return line.toString();
     }
 
     /** Adds what is known here to the note of a store, unless that has it all. */
@@ -155,7 +192,7 @@ public final class ExpectedStates {
         ExpectedStates stored = new ExpectedStates().add(storage);
         Map<HistoryId, BitSet> before = new TreeMap<>();
         stored.dropped.forEach((history, numbers) -> before.put(history, (BitSet) numbers.clone()));
-        dropped.forEach(stored::drop);
+        whole.forEach(history -> stored.drop(history, dropped(history)));
         reached.forEach(stored::expect);
         if (!stored.dropped.equals(before)) {
             storage.put(STATES, stored.encode());

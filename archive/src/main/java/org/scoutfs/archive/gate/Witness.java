@@ -148,6 +148,9 @@ public final class Witness {
         for (ArchiveStore store : stores) {
             expected.add(store.catalogStorage());
         }
+        if (volume != null) {
+            expected.addDropped(CatalogMark.dropped(volume).droppedText());
+        }
     }
 
     /** Names the latest state that the caller has listed. Later ones still keep their contents, but raise no alert. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
@@ -37,6 +38,7 @@ public record CatalogMark(
         long beat,
         @Nullable CatalogState state) {
     private static final String NAME = CatalogKeeper.ROOT_MARKS + "catalog";
+    private static final String DROPPED = CatalogKeeper.ROOT_MARKS + "dropped";
     private static final Pattern TEXT =
             Pattern.compile("(\\p{XDigit}{16}-\\p{XDigit}{16}) (\\S+) (\\p{XDigit}{16}) (\\d{1,18}) (\\S+)");
 
@@ -44,6 +46,33 @@ public record CatalogMark(
     public static @Nullable CatalogMark read(Volume volume) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             return parse(root.record(NAME));
+        }
+    }
+
+    /** Returns the numbers of the states that prune has dropped, as far as the volume keeps them. */
+    public static ExpectedStates dropped(Volume volume) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            return new ExpectedStates().addDropped(Objects.requireNonNullElse(root.record(DROPPED), ""));
+        }
+    }
+
+    /** Adds to the volume's dropped numbers, durably. */
+    public static void saveDropped(Volume volume, ExpectedStates expected) throws FsException {
+        try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
+            while (true) {
+                String former = root.record(DROPPED);
+                String before = Objects.requireNonNullElse(former, "");
+                String text = new ExpectedStates()
+                        .addDropped(expected.droppedText() + before)
+                        .droppedText();
+                if (text.equals(before)) {
+                    return;
+                }
+                if (root.replaceRecord(new RecordChange(Volume.ROOT, DROPPED, former, text))) {
+                    volume.sync();
+                    return;
+                }
+            }
         }
     }
 

@@ -58,7 +58,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         List<CatalogState> all = own.allStates();
         int lacked = lacking(kept, all).size();
         if (repair && (lacked > 0 || depth == Depth.ALL)) {
-            copier.catchUp(following(), _ -> {});
+            copier.catchUp(following(), CatalogMark.dropped(context.volume()), _ -> {});
             all = own.allStates();
         }
         past.found(all);
@@ -124,11 +124,11 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         return kept;
     }
 
-    private Set<CatalogState> lacking(Set<CatalogState> kept, List<CatalogState> own) throws IOException {
+    private Set<CatalogState> lacking(Set<CatalogState> kept, List<CatalogState> own) throws FsException, IOException {
         Set<CatalogState> lacking = new TreeSet<>(kept);
         own.forEach(lacking::remove);
         // A prune may have dropped states since the other stores were listed.
-        ExpectedStates notes = new ExpectedStates();
+        ExpectedStates notes = CatalogMark.dropped(context.volume());
         if (!lacking.isEmpty()) {
             notes.add(store.catalogStorage());
         }
@@ -236,7 +236,6 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
                     .problem("the latest state cannot be restored from " + own.location()
                             + ": 'scoutfs archive verify --all --repair' replaces it");
         } else if (!problems.isEmpty() && repair) {
-
             context.log()
                     .problem(
                             allAnswer()

@@ -12,7 +12,6 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 
 /** Tells an administrator which archived versions only a lost store had, and gives up the states that only it had. */
 public final class LostVersions {
@@ -44,7 +43,7 @@ public final class LostVersions {
             });
         }
         String gap = !stores.missing().isEmpty()
-                ? Reason.of(stores.missing().getFirst().why())
+                ? stores.whyAway(stores.all())
                 : past.latest() == null ? "they have no state of this volume" : past.lost(0);
         // The store may have died with states that were not copied yet. They would stop prune for all of keep-past.
         boolean givesUp = stores.missing().isEmpty()

@@ -60,6 +60,7 @@ public final class Past {
 
     private final List<Catalog> catalogs = new ArrayList<>();
     private final List<ArchiveStore> stores;
+    private final @Nullable Volume volume;
     private final ExpectedStates expected = new ExpectedStates();
     private final SortedMap<HistoryId, BitSet> missing;
     private final @Nullable CatalogMark mark;
@@ -89,6 +90,7 @@ public final class Past {
     /** Lists the states of some stores. The volume may be null. */
     public Past(@Nullable Volume volume, List<ArchiveStore> stores, Host host, long now)
             throws FsException, IOException {
+        this.volume = volume;
         this.stores = stores;
         // Agents add states and prune removes them meanwhile, so the notes are read before and after the listings.
         mark = volume == null ? null : CatalogMark.read(volume);
@@ -111,6 +113,9 @@ public final class Past {
                     .ifPresent(state -> latestOf.put(store, state));
             expected.add(store.catalogStorage());
             store.checkPresent();
+        }
+        if (volume != null) {
+            expected.addDropped(CatalogMark.dropped(volume).droppedText());
         }
         missing = expected.missing(reached, stored.keySet());
         List<List<CatalogState>> histories = Catalog.histories(stored.keySet());
@@ -416,10 +421,11 @@ public final class Past {
         expected.drop(state);
     }
 
-    /** Writes into a store which states are expected. Missing ones that have ended by a cut-off no longer are. */
-    void saveNote(ArchiveStore store, long cutOff) throws IOException {
+    /** Notes in the volume and a store which states are expected. Missing ones that have ended by a cut-off are not. */
+    void saveNote(ArchiveStore store, long cutOff) throws FsException, IOException {
         SortedMap<HistoryId, BitSet> unexpired = missing(missing, cutOff);
         expected.dropOthers(begins.keySet(), unexpired);
+        CatalogMark.saveDropped(Objects.requireNonNull(volume), expected);
         expected.save(store.storage());
     }
 

@@ -393,7 +393,6 @@ public final class Prune {
                 past.saveNote(store, plan.statesCutOff());
                 store.damage().set(DamageNotes.LOST_STATES, "");
             }
-
             lost = past.lost(cutOff);
         }
         return lost.isEmpty() ? "" : lost + ". " + Past.LOST_ADVICE;

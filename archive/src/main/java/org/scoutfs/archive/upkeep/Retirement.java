@@ -19,6 +19,7 @@ import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoreSet;
 import org.scoutfs.archive.pool.Timeouts;
 import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.record.History;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.report.AgentLog;
@@ -136,9 +137,10 @@ public final class Retirement {
     }
 
     /** An agent may write states into the store for as long as the volume owns it. */
-    private void copyLastStates() throws IOException {
+    private void copyLastStates() throws FsException, IOException {
         Host host = context.stores().host();
-        new CatalogCopier(Catalog.of(heir, host)).catchUp(List.of(Catalog.of(store, host)), log::problem);
+        new CatalogCopier(Catalog.of(heir, host))
+                .catchUp(List.of(Catalog.of(store, host)), CatalogMark.dropped(volume), log::problem);
     }
 
     /** A store that is only lent to the volume has none of its states, but one that awaits its adoption may. */

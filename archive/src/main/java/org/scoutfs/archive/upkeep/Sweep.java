@@ -105,7 +105,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         own.sweep(this);
         sweepControlData();
         if (!isNoted) {
-            // A full store may have room now. Without the note, its states would be missed if keep-past were raised.
+            // A full store may have room now. Without the note, a restore from it would miss the states.
             saveNote();
         }
         result = result.with(condemned.amounts());
@@ -334,25 +334,10 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
                 .toList();
         states.forEach(plan.past()::drop);
         if (!states.isEmpty() && !saveNote()) {
-            // A full store takes no note, and needs prune most. Only a state that has expired is not missed then.
+            // A full store takes no note, and needs prune most. The volume surely has room only for the expired states.
             states.stream().filter(state -> plan.past().isThinned(state)).forEach(state -> passed.remove(state.name()));
-            saveNoteElsewhere();
         }
         return passed;
-    }
-
-    /** Without a note in the other stores, the agents would copy the states back, but not their contents. */
-    private void saveNoteElsewhere() throws IOException {
-        for (ArchiveStore other : plan.past().stores()) {
-            try {
-                if (other.id() != store.id()) {
-                    plan.past().saveNote(other, plan.statesCutOff());
-                }
-            } catch (IOException e) {
-                other.checkPresent();
-                line("cannot update which states are dropped in " + other.location() + ": " + Reason.of(e));
-            }
-        }
     }
 
     /** Deletes objects and the copies of their tables, and returns those that are gone. */

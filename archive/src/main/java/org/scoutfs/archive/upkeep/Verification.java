@@ -21,6 +21,7 @@ import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
 import org.scoutfs.archive.pool.Setting;
 import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.record.Ownership;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -281,10 +282,11 @@ public final class Verification {
         /**
          * Prune notes a state before it deletes any contents. Amid much damage, the notes are not read for each copy.
          */
-        private boolean isDroppedNow(Want want) throws IOException {
+        private boolean isDroppedNow(Want want) throws FsException, IOException {
             CatalogState state = Objects.requireNonNull(want.state());
             if (!notes.isDropped(state) && findings.damaged() < DamageNotes.MAX_NOTES) {
-                notes.add(store.catalogStorage());
+                notes.add(store.catalogStorage())
+                        .addDropped(CatalogMark.dropped(volume).droppedText());
             }
             return notes.isDropped(state);
         }

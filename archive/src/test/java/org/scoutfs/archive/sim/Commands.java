@@ -92,7 +92,6 @@ final class Commands {
                         && e.getMessage().startsWith("files on tape are requested, and come when an agent");
                 boolean busy = message.startsWith("another prune works") && process.hasMetLock;
                 boolean raised = message.startsWith("keep-past was raised") && world.keepRaisedNanos >= start;
-
                 boolean excused = raised || busy || releasedMeanwhile || damage || otherHistory || noAgent;
                 if (!process.isKilled() && !process.isFaultIn(message) && !excused) {
                     world.found(new AssertionError(name + " fails without a fault: " + message, e));
@@ -226,7 +225,6 @@ final class Commands {
                 keep(process, Pruning.LONG_SECONDS);
             }
             for (SimulatedStore store : pruning.dryRun() ? List.<SimulatedStore>of() : stores) {
-
                 count(done.get(store), pruning);
             }
             for (SimulatedStore store : stores) {

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.report.LocalTimes;
 
 /** Checks that each line in which verify or retire reports damage has a cause of its own. */
@@ -72,11 +71,10 @@ final class DamageReport {
                 process.said());
     }
 
-    /** Another store gives a pruned state back, without its contents, if the only note of the drop is lost. */
+    /** Another store gives a pruned state back, without its contents, if no note of the drop is left. */
     private boolean isOfPrunedState(String line) {
-        return store.wrong.wasWrong(ExpectedStates.STATES)
-                && world.prunedStates.stream()
-                        .anyMatch(state -> line.contains("as the state of " + LocalTimes.text(state.unixSeconds())));
+        return store.forgottenStates().stream()
+                .anyMatch(state -> line.contains("as the state of " + LocalTimes.text(state.unixSeconds())));
     }
 
     /** Whether a message is about missing states, and the one that it names is among these. */

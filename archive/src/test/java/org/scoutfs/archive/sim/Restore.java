@@ -95,6 +95,7 @@ final class Restore {
         }
         world.count(world.restored ? Event.RESTORE_OF_RESTORED_VOLUME : Event.RESTORE);
         world.restored = true;
+        world.unmarkedStates.addAll(world.prunedStates);
         world.wishes.forgetPins();
         life.renewRules();
         if (world.oneIn(3)) {

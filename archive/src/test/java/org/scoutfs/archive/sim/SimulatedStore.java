@@ -340,7 +340,6 @@ sealed class SimulatedStore permits TapeStore {
         if (discarding == process) {
             discarded.addAll(discardable(process));
             discardedSeconds = world.seconds();
-
             discarding = null;
         }
     }
@@ -355,9 +354,9 @@ sealed class SimulatedStore permits TapeStore {
         if (discarding != null && discarding.isEnded()) {
             endDiscard(discarding);
         }
-        // Another store gives a pruned state back if the only note of that is lost.
+        // Another store gives a pruned state back if no note of that is left.
         return discarded.contains(state)
-                || wrong.wasWrong(ExpectedStates.STATES) && world.prunedStates.contains(state)
+                || forgottenStates().contains(state)
                 || wasLate(state)
                 || discarding != null && discardable(discarding).contains(state);
     }
@@ -510,7 +509,6 @@ sealed class SimulatedStore permits TapeStore {
     }
 
     void noteDamage() {
-
         world.damaged = true;
     }
 
@@ -608,9 +606,11 @@ sealed class SimulatedStore permits TapeStore {
                 .toList();
     }
 
-    /** Returns the pruned states whose note was refused or ever wrong. It may have been written anew meanwhile. */
+    /** Returns the pruned states whose note the volume has lost, and this store has lost or refused. */
     List<CatalogState> forgottenStates() {
-        return List.copyOf(wrong.wasWrong(ExpectedStates.STATES) ? world.prunedStates : unnotedStates);
+        return world.unmarkedStates.stream()
+                .filter(state -> wrong.wasWrong(ExpectedStates.STATES) || unnotedStates.contains(state))
+                .toList();
     }
 
     boolean hasEverHad(CatalogState state) {

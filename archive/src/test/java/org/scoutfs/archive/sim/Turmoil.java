@@ -173,7 +173,6 @@ final class Turmoil {
         // An heir has the most kinds of control objects.
         SimulatedStore heir = world.retired.isEmpty() ? null : world.retired.getLast().heir;
         SimulatedStore store = heir != null && world.stores.contains(heir) ? heir : world.any(world.stores);
-
         store.wrong.begin(world, store);
         if (world.oneIn(2)) {
             life.machines.forEach(life.agents::stop);
@@ -325,6 +324,7 @@ final class Turmoil {
         life.losePower();
         world.count(Event.SNAPSHOT_ROLLBACK);
         snapshot.goBack.run();
+        world.unmarkedStates.addAll(world.prunedStates);
         world.stores.forEach(store -> store.promisedContents.clear());
         world.wishes.forgetPins();
         life.recover(snapshot.uncertain);

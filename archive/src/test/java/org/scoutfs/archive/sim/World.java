@@ -93,6 +93,9 @@ final class World {
     /** The states that a prune has deleted from any store. */
     final Set<CatalogState> prunedStates = new HashSet<>();
 
+    /** Those of them that the volume may have forgotten, since it was restored or went back to snapshots. */
+    final Set<CatalogState> unmarkedStates = new HashSet<>();
+
     /** The states that were given up with a lost store. */
     final Set<CatalogState> givenUpStates = new HashSet<>();
 

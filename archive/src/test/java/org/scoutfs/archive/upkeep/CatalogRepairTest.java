@@ -161,6 +161,28 @@ class CatalogRepairTest {
     }
 
     @Test
+    void prunedStatesAreNeitherCopiedBackNorMissedAfterTheirNoteWentBack() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.stop();
+            CatalogState first = states(B).getFirst();
+            byte[] note = f.store(B).storage().get(ExpectedStates.STATES);
+            f.keepPast(0);
+            v.pause(10);
+            assertThat(f.prune(B).states()).as("%s", v.lines).isPositive();
+            f.store(B).storage().put(ExpectedStates.STATES, note);
+            f.keepPast(3600);
+
+            assertThat(f.verify(B, false).damaged()).as("%s", v.lines).isZero();
+            f.start();
+            v.pause(30);
+
+            assertThat(states(A)).contains(first);
+            assertThat(states(B)).doesNotContain(first);
+        });
+    }
+
+    @Test
     void aStoreThatIsBehindARunningAgentIsNotDamaged() throws Exception {
         f.run(() -> {
             twoStates();

@@ -28,6 +28,7 @@ import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogKeeper;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
@@ -220,7 +221,7 @@ final class FixityFixture implements AutoCloseable {
                 CatalogKeeper keeper = TestCatalogs.keeper(catalog, mark.history(), mark.state(), changes, clock)) {
             mark.published(volume, packed.id(), Objects.requireNonNull(TestCatalogs.update(keeper), "no new state"));
         }
-        new CatalogCopier(Catalog.of(plain, host)).catchUp(List.of(catalog), _ -> {});
+        new CatalogCopier(Catalog.of(plain, host)).catchUp(List.of(catalog), new ExpectedStates(), _ -> {});
     }
 
     /**

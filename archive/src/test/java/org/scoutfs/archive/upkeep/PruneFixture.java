@@ -22,6 +22,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.pool.ArchiveSettings;
 import org.scoutfs.archive.pool.KeepPast;
@@ -94,7 +95,7 @@ final class PruneFixture {
     }
 
     void copyStates(WatchedStorage to) throws IOException {
-        new CatalogCopier(new Catalog(to)).catchUp(List.of(catalog), _ -> {});
+        new CatalogCopier(new Catalog(to)).catchUp(List.of(catalog), new ExpectedStates(), _ -> {});
         pass(1);
     }
 

@@ -24,6 +24,7 @@ import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.copy.Copier;
 import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.pool.ArchiveSettings;
@@ -518,7 +519,7 @@ class PruneTest {
         new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
         assertThat(f.path(copy.object())).exists();
 
-        new CatalogCopier(f.catalog).catchUp(List.of(new Catalog(ahead)), _ -> {});
+        new CatalogCopier(f.catalog).catchUp(List.of(new Catalog(ahead)), new ExpectedStates(), _ -> {});
         f.pass(2 * DAY);
         new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
         assertThat(f.path(copy.object())).doesNotExist();

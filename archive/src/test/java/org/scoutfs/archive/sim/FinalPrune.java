@@ -124,6 +124,8 @@ final class FinalPrune {
                                     world, start, PruneState.read(store.plain()).triedSeconds()));
                 }
             }
+            // A week must not pass amid a prune, or between a change of marks and its state.
+            life.advance(TimeUnit.MINUTES.toNanos(1));
         }
         calm.stopAgents();
         life.change(Pruning.keep(Pruning.LONG_SECONDS, world.seconds()));

@@ -300,8 +300,13 @@ final class VolumeLife implements AutoCloseable {
             if (cluster.call(() ->
                     isArchived(machine, file, store) && !file.contents.bytes.equals(store.read(record(file, store))))) {
                 world.note(file + " differs from its copy");
+                // A store that hangs or fails would keep the release from comparing.
+                List<Runnable> faults = world.stores.stream()
+                        .map(SimulatedStore::setFaultsAside)
+                        .toList();
                 ProcessLife release = commands.releaseDiffering(file);
                 await("release ends", release::isEnded);
+                faults.forEach(Runnable::run);
                 return true;
             }
         }

@@ -243,7 +243,9 @@ public final class Past {
         }
     }
 
-    /** Also finds the states to thin out, for each of which the witness has to agree. */
+    /**
+     * Also finds the states to thin out, for each of which the witness has to agree. No store's latest state is one.
+     */
     void read(long cutOff, Wants wants, Witness witness) throws FsException, IOException {
         unread.addAll(after(cutOff));
         new StateWalk(catalogs, new Reader(wants, witness)).run(after(cutOff));
@@ -275,6 +277,7 @@ public final class Past {
             if (witness != null
                     && !somethingEnds
                     && dense.contains(state)
+                    && !latestOf.containsValue(state)
                     && next != null
                     && witness.losesNothing(state, lookup, next.getKey(), next.getValue())) {
                 thinned.add(state);

@@ -187,6 +187,9 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             join.adopt(copy, wants, rows);
             return true;
         }
+        if (join.wants.isUnrecorded(copy.name()) && !isMoved(copy)) {
+            return true;
+        }
         // Versions repeat after a restore, so only the digest shows that a copy may stand in for a damaged one.
         boolean isTwin = wants.stream()
                 .anyMatch(want ->

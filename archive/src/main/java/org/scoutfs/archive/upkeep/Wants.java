@@ -20,6 +20,7 @@ import org.scoutfs.archive.pool.ArchiveContext;
 import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.report.JobProgress;
 import org.scoutfs.archive.segment.SortedLines;
+import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.Volume;
@@ -42,6 +43,9 @@ public final class Wants implements AutoCloseable {
 
     /** Each line is a {@link #key}, and a want as {@link #encode} has it. */
     private final SortedLines lines = new SortedLines(MEMORY_BYTES);
+
+    /** The {@link #key} of each file's present version that has no record. */
+    private final SortedLines unrecorded = new SortedLines(MEMORY_BYTES);
 
     private final List<CatalogState> states = new ArrayList<>();
     private final Map<CatalogState, Integer> stateIndexes = new HashMap<>();
@@ -122,11 +126,13 @@ public final class Wants implements AutoCloseable {
         for (FileFacts file : files) {
             VolumeFile.State state = VolumeFile.State.of(file);
             List<ArchiveRecord> offline = FileStatus.seenByUser(file).offlineCopies();
-            add(
-                    null,
-                    file.ino(),
-                    () -> ArchiveRecord.valid(file),
-                    record -> record.covers(state) || offline.contains(record));
+            Map<ArchiveRecord, Boolean> records = ArchiveRecord.valid(file);
+            if (state.regular()
+                    && state.size() > 0
+                    && records.keySet().stream().noneMatch(record -> record.version() == state.version())) {
+                unrecorded.add(key(file.ino(), state.version()));
+            }
+            add(null, file.ino(), () -> records, record -> record.covers(state) || offline.contains(record));
         }
         return files;
     }
@@ -187,6 +193,11 @@ public final class Wants implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns whether a file has this version now, and no record of it. Any copy of it may be the only one. */
+    boolean isUnrecorded(ObjectName name) throws IOException {
+        return !unrecorded.startingWith(key(name.ino(), name.version())).isEmpty();
+    }
+
     /** Visits the versions in the order of their inodes. */
     public void forEach(Visitor visitor) throws FsException, IOException {
         lines.sort();
@@ -202,6 +213,8 @@ public final class Wants implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        lines.close();
+        try (unrecorded) {
+            lines.close();
+        }
     }
 }

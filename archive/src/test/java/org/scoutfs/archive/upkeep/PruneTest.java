@@ -1,5 +1,6 @@
 package org.scoutfs.archive.upkeep;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.scoutfs.archive.upkeep.PruneFixture.DAY;
@@ -523,6 +524,42 @@ class PruneTest {
         f.pass(2 * DAY);
         new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
         assertThat(f.path(copy.object())).doesNotExist();
+    }
+
+    @Test
+    void aStoreThatIsBehindKeepsTheSegmentsOfALastStateThatCouldBeThinnedOut() throws Exception {
+        make(4);
+        WatchedStorage ahead = f.addStore();
+        f.awaitMidnight();
+        for (int i = 0; i < 10; i++) {
+            f.publish();
+        }
+        f.merge();
+        f.copyStates(ahead);
+        f.storage.delete(List.of(Objects.requireNonNull(f.catalog.latest()).name()));
+        f.pass(2 * DAY);
+
+        assertThat(f.usual().condemned().states()).as(f::output).isPositive();
+
+        assertThat(new String(f.storage.get(Condemned.NAME), US_ASCII))
+                .doesNotContain(f.catalog
+                        .lookup(Objects.requireNonNull(f.catalog.latest()))
+                        .segments()
+                        .getFirst()
+                        .name());
+    }
+
+    @Test
+    void aCopyOfAPresentVersionWithoutARecordIsNotCondemned() throws Exception {
+        make(4);
+        long ino = f.archived(PruneFixture.LARGE);
+        f.volume.inode(ino).record = null;
+        f.volume.inode(ino).moreRecords.clear();
+        f.publish();
+        f.pass(2 * DAY);
+        f.keepPast(DAY);
+
+        assertThat(f.usual().condemned().copies()).as(f::output).isZero();
     }
 
     @Test

@@ -373,9 +373,9 @@ final class AgentSession implements AutoCloseable {
             clock.sleep(TimeUnit.MILLISECONDS.toNanos(options.pollMs()));
         }
         volume.sync();
-        // Skip stores that are down, because they would delay the stop by minutes.
+        // Stores that are down would delay the stop by minutes. One whose last pass has failed may work again.
         List<StoreTasks> working = new ArrayList<>(held);
-        working.removeIf(store -> !store.isWorking());
+        working.removeIf(store -> !store.isHeld() || context.stores().isDown(store.store()));
         Map<StoreTasks, IOException> down =
                 new LinkedHashMap<>(steps.run(working, StoreTasks::store, LAST_HANG_NANOS, late, store -> {
                             store.lastPass();

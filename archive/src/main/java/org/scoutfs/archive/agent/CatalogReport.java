@@ -77,6 +77,7 @@ final class CatalogReport {
                         costs.records(),
                         costs.bytes(),
                         costs.nanos() / 1_000_000)
+                + AgentStatuses.CATALOG_STATE + " " + latest.name() + "\n"
                 + (remark.isEmpty() ? "" : AgentStatuses.CATALOG_REMARK + " " + remark + "\n");
     }
 

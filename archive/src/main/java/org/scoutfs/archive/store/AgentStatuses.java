@@ -18,8 +18,8 @@ public final class AgentStatuses {
     /** The name of the status line by which an agent confirms that it copies no more files into the store. */
     public static final String RETIRING = "retiring";
 
-    /** The name of the status line with the time of the latest state. It appears once the store has got the catalog. */
-    public static final String CATALOG_TIME = "catalog_time";
+    /** The name of the status line that names the latest state. It appears once the store has got the catalog. */
+    public static final String CATALOG_STATE = "catalog_state";
 
     /** The name of the status line that says how far a complete state of the catalog is. */
     public static final String CATALOG_PROGRESS = "catalog_progress";

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -85,7 +86,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
             context.log().plain("copied " + Counted.of(repaired, "state") + " of the catalog to " + store.location());
         }
 
-        Set<CatalogState> awaited = mayLag && !lacking.isEmpty() ? awaited(lacking, all) : Set.of();
+        Set<CatalogState> awaited = mayLag && !lacking.isEmpty() ? awaited(lacking, own, all) : Set.of();
         boolean lags = lacking.removeAll(awaited);
         SortedMap<HistoryId, BitSet> missing = missing(own, lacking, awaited);
         lags |= mayLag && !allAnswer() && removeRecent(missing, all);
@@ -151,19 +152,29 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
 
     /**
      * Returns the states that an agent has yet to copy: all of them if the store is new, those of the former catalogs
-     * of other stores, and recent ones. A store that has lost all states, or the earlier ones without an agent, awaits
-     * none.
+     * of other stores, recent ones, and those that came after its agent had ended. A store that has lost all states, or
+     * the earlier ones without an agent, awaits none.
      */
-    private Set<CatalogState> awaited(Set<CatalogState> lacking, List<CatalogState> own)
+    private Set<CatalogState> awaited(Set<CatalogState> lacking, Catalog catalog, List<CatalogState> own)
             throws FsException, IOException {
         boolean hasAgent = store.isLocked();
+        List<CatalogState> reported = store.statuses().list().stream()
+                .map(status -> CatalogState.parse(status.values().getOrDefault(AgentStatuses.CATALOG_STATE, "")))
+                .filter(Objects::nonNull)
+                .toList();
         boolean isNew = hasAgent
-                ? store.statuses().list().stream()
-                        .noneMatch(status -> status.values().containsKey(AgentStatuses.CATALOG_TIME))
+                ? reported.isEmpty()
                 : StoreHistory.read(store.storage()) == null && History.whyBroken(context.volume(), store) == null;
+        // Agents that are stopped together end one after the other, each with a state.
+        boolean isAsLeft = !hasAgent
+                && !own.isEmpty()
+                && !reported.isEmpty()
+                && reported.stream().noneMatch(state -> state.follows(own.getLast()))
+                && catalog.missing().isEmpty();
         long seconds = hasAgent ? COPYING_SECONDS : STOPPED_SECONDS;
         return lacking.stream()
                 .filter(state -> isNew
+                        || (isAsLeft && !own.getLast().follows(state))
                         || (state.history().store() != 0 && state.history().store() != store.id())
                         || (Math.abs(context.nowSeconds() - state.unixSeconds()) < seconds
                                 && !own.isEmpty()

@@ -105,6 +105,47 @@ class CatalogRepairTest {
     }
 
     @Test
+    void aStoreWhoseAgentWasStoppedFirstIsNotDamaged() throws Exception {
+        f.run(() -> {
+            twoStates();
+            v.stop();
+            v.pause(5);
+            CatalogState last = states(A).getLast();
+            CatalogState later = new Catalog(f.store(A).storage()).republish(last, last.history(), last.seq(), v.now());
+            v.pause(120);
+
+            assertThat(f.verify(B, false).damaged()).as("%s", v.lines).isZero();
+
+            assertThat(f.verify(B, true).damaged()).isZero();
+            assertThat(states(B)).contains(later);
+            f.store(B).storage().delete(List.of(later.name()));
+            assertThat(f.verify(B, false).damaged()).as("what it had is missed").isOne();
+        });
+    }
+
+    @Test
+    void aStopSavesTheLastStateInAStoreThatHasJustRecovered() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.start();
+            v.awaitCopies(v.create("/first", 100), A);
+            f.awaitState(A);
+            AtomicBoolean failed = new AtomicBoolean();
+            f.failing = request -> request.startsWith(A + " put position") && failed.compareAndSet(false, true);
+            v.create("/second", 100);
+            v.await("the failure", failed::get);
+            v.create("/third", 0);
+            v.volume.sync();
+            CatalogState latest = states(A).getLast();
+
+            v.stop();
+
+            assertThat(states(A).getLast()).as("%s", v.lines).isGreaterThan(latest);
+            assertThat(v.lines.toString()).doesNotContain("may lack the last changes");
+        });
+    }
+
+    @Test
     void statesThatOnlyAStoreThatIsAwayHasAreAwaitedForAnHour() throws Exception {
         f.run(() -> {
             twoStates();

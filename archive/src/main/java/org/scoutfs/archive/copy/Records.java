@@ -179,7 +179,7 @@ final class Records {
                 continue;
             }
             ArchiveRecord record = record(copy, sum);
-            if (sum.accepts(record) && !sum.contradictsOtherStores(record)) {
+            if (sum.accepts(record) && !sum.contradictsRecords(record)) {
                 RecordChange change =
                         record.replacing(before.record, store, copy.state().version());
                 records.add(new NewRecord(change, onlyIfBare, marks(sum.facts(), before.rule, change)));
@@ -215,7 +215,7 @@ final class Records {
         VolumeFile.State state = copy.state();
         SumCheck sum = SumCheck.of(volume, copy.ino());
         ArchiveRecord record = record(copy, sum);
-        if (sum.contradictsOtherStores(record)) {
+        if (sum.contradictsRecords(record)) {
             return files.decayed(copy.ino(), state.version());
         }
         boolean accepted = sum.accepts(record);

@@ -131,15 +131,14 @@ final class SumCheck {
      * Whether a usable store already has this data version with other bytes, and none with these. They have then
      * changed on the data device.
      */
-    boolean contradictsOtherStores(ArchiveRecord copy) {
+    boolean contradictsRecords(ArchiveRecord copy) {
         if (file == null || file.attributes().isEmpty()) {
             return false;
         }
         Set<Long> unusable = ArchiveSettings.unusable(file);
         List<ArchiveRecord> others = ArchiveRecord.copies(file).stream()
-                .filter(other -> other.store() != copy.store()
-                        && !unusable.contains(other.store())
-                        && !other.sha256().isEmpty())
+                .filter(other ->
+                        !unusable.contains(other.store()) && !other.sha256().isEmpty())
                 .toList();
         return !others.isEmpty() && others.stream().allMatch(copy::contradicts);
     }

@@ -7,6 +7,7 @@ import static org.scoutfs.archive.tape.TapeFixture.MIB;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +25,7 @@ import org.scoutfs.archive.tape.drives.CartridgeWriter;
 import org.scoutfs.archive.tape.drives.Libraries;
 import org.scoutfs.archive.tape.layout.TapeStores;
 import org.scoutfs.archive.tape.rebuild.Scope;
+import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.sim.Timing;
@@ -161,6 +163,25 @@ class UnreadCartridgeTest {
             assertThat(succeeds("repack", "A0")).contains("is retired");
             site.archive();
             assertThat(jobs.store().damage().inos()).isEmpty();
+        });
+    }
+
+    @Test
+    void aFileWithOtherBytesThanItsLostCopyKeepsItsRecord() throws Exception {
+        run(() -> {
+            long decayed = site.create("decayed", 2000);
+            site.archive();
+            String name = jobs.store().recordName();
+            String text = Objects.requireNonNull(site.facts(decayed).attribute(name));
+            String first = text.replaceAll("sha256=\\w+", "sha256=" + "0".repeat(64));
+            site.volume.replaceRecords(List.of(new RecordChange(decayed, name, text, first)));
+            jobs.store().storage().delete(jobs.names("tape/archives/"));
+            succeeds("lose", "A0");
+            fails("repack", "A0");
+
+            assertThat(site.agent(0, true).run()).as("%s", site.lines).isFalse();
+
+            assertThat(site.facts(decayed).attribute(name)).isEqualTo(first);
         });
     }
 

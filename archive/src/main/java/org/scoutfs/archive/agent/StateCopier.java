@@ -135,7 +135,7 @@ final class StateCopier {
             if (lists.get()) {
                 CatalogMark _ = CatalogMark.follow(
                         context.volume(), source, context.stores().host());
-                own.catchUp(List.of(from), CatalogMark.dropped(context.volume()), _ -> {});
+                own.catchUp(List.of(from), CatalogMark.dropped(context.volume(), work.store()), _ -> {});
             }
             return true;
         });

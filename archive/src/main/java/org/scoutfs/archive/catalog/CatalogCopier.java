@@ -40,7 +40,8 @@ public final class CatalogCopier {
     /**
      * Copies the states of other stores that this one lacks, the newest first, and then their notes.
      *
-     * @param expected has the numbers that the volume knows to be dropped; the notes of the stores are added to it
+     * @param expected has the volume's copy of the numbers that this store has dropped; the notes of the stores are
+     *     added to it
      * @param problems receives a message for each state of which no store has a sound copy
      */
     public void catchUp(List<Catalog> from, ExpectedStates expected, Consumer<String> problems) throws IOException {
@@ -52,7 +53,7 @@ public final class CatalogCopier {
         List<CatalogState> own = to.allStates();
         own.forEach(lacking::remove);
         // Prune notes a state before it deletes it, so notes that are read after the listings explain each gap.
-        expected.add(storage);
+        expected.except(own).add(storage);
         for (Catalog other : from) {
             expected.add(other.storage());
         }

@@ -22,7 +22,7 @@ import org.scoutfs.error.Counted;
  * The other has for each history a number that it has reached, and the numbers that prune has dropped. Both only grow,
  * so the notes of several stores are combined by {@link #add}. They are outside of the catalog's folder, so that they
  * outlast its loss. Of a history that the second note lacks, only the last state is expected. The volume keeps the
- * dropped numbers too, for a store that loses or refuses its note.
+ * dropped numbers of each store too, in case that loses or refuses its note.
  */
 public final class ExpectedStates {
     public static final String STATES = "expected/states";
@@ -68,6 +68,12 @@ public final class ExpectedStates {
                 .map(line -> line.split(" ", -1))
                 .forEach(words -> dropped.computeIfAbsent(HistoryId.parse(words[0]), _ -> new BitSet())
                         .or(runs(words)));
+        return this;
+    }
+
+    /** Takes back the drop of some states. */
+    public ExpectedStates except(Collection<CatalogState> states) {
+        states.forEach(state -> dropped(state.history()).clear(state.number()));
         return this;
     }
 

@@ -147,9 +147,9 @@ public final class Witness {
         cutOff = now - Math.max(settings.value(Setting.KEEP_PAST), KeepPast.forPrune(settings, stores));
         for (ArchiveStore store : stores) {
             expected.add(store.catalogStorage());
-        }
-        if (volume != null) {
-            expected.addDropped(CatalogMark.dropped(volume).droppedText());
+            if (volume != null) {
+                expected.addDropped(CatalogMark.dropped(volume, store).droppedText());
+            }
         }
     }
 

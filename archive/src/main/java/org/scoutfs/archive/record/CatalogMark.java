@@ -38,7 +38,7 @@ public record CatalogMark(
         long beat,
         @Nullable CatalogState state) {
     private static final String NAME = CatalogKeeper.ROOT_MARKS + "catalog";
-    private static final String DROPPED = CatalogKeeper.ROOT_MARKS + "dropped";
+    private static final String DROPPED = CatalogKeeper.ROOT_MARKS + "dropped.";
     private static final Pattern TEXT =
             Pattern.compile("(\\p{XDigit}{16}-\\p{XDigit}{16}) (\\S+) (\\p{XDigit}{16}) (\\d{1,18}) (\\S+)");
 
@@ -49,18 +49,25 @@ public record CatalogMark(
         }
     }
 
-    /** Returns the numbers of the states that prune has dropped, as far as the volume keeps them. */
-    public static ExpectedStates dropped(Volume volume) throws FsException {
+    /**
+     * Returns the volume's copy of the numbers that prune has dropped in a store. They count only for the states that
+     * this store lacks, since it may have been put back to a time before that prune.
+     */
+    public static ExpectedStates dropped(Volume volume, ArchiveStore store) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            return new ExpectedStates().addDropped(Objects.requireNonNullElse(root.record(DROPPED), ""));
+            return new ExpectedStates().addDropped(Objects.requireNonNullElse(root.record(droppedName(store)), ""));
         }
     }
 
-    /** Adds to the volume's dropped numbers, durably. */
-    public static void saveDropped(Volume volume, ExpectedStates expected) throws FsException {
+    private static String droppedName(ArchiveStore store) {
+        return DROPPED + HexFormat.of().toHexDigits(store.id());
+    }
+
+    /** Adds to the numbers of {@link #dropped}, durably. */
+    public static void saveDropped(Volume volume, ArchiveStore store, ExpectedStates expected) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
             while (true) {
-                String former = root.record(DROPPED);
+                String former = root.record(droppedName(store));
                 String before = Objects.requireNonNullElse(former, "");
                 String text = new ExpectedStates()
                         .addDropped(expected.droppedText() + before)
@@ -68,7 +75,7 @@ public record CatalogMark(
                 if (text.equals(before)) {
                     return;
                 }
-                if (root.replaceRecord(new RecordChange(Volume.ROOT, DROPPED, former, text))) {
+                if (root.replaceRecord(new RecordChange(Volume.ROOT, droppedName(store), former, text))) {
                     volume.sync();
                     return;
                 }

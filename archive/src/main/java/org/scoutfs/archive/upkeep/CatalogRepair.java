@@ -59,7 +59,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         List<CatalogState> all = own.allStates();
         int lacked = lacking(kept, all).size();
         if (repair && (lacked > 0 || depth == Depth.ALL)) {
-            copier.catchUp(following(), CatalogMark.dropped(context.volume()), _ -> {});
+            copier.catchUp(following(), CatalogMark.dropped(context.volume(), store), _ -> {});
             all = own.allStates();
         }
         past.found(all);
@@ -129,7 +129,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         Set<CatalogState> lacking = new TreeSet<>(kept);
         own.forEach(lacking::remove);
         // A prune may have dropped states since the other stores were listed.
-        ExpectedStates notes = CatalogMark.dropped(context.volume());
+        ExpectedStates notes = CatalogMark.dropped(context.volume(), store);
         if (!lacking.isEmpty()) {
             notes.add(store.catalogStorage());
         }

@@ -112,10 +112,11 @@ public final class Past {
                     .max(Comparator.naturalOrder())
                     .ifPresent(state -> latestOf.put(store, state));
             expected.add(store.catalogStorage());
+            if (volume != null) {
+                expected.addDropped(
+                        CatalogMark.dropped(volume, store).except(own.keySet()).droppedText());
+            }
             store.checkPresent();
-        }
-        if (volume != null) {
-            expected.addDropped(CatalogMark.dropped(volume).droppedText());
         }
         missing = expected.missing(reached, stored.keySet());
         List<List<CatalogState>> histories = Catalog.histories(stored.keySet());
@@ -428,7 +429,7 @@ public final class Past {
     void saveNote(ArchiveStore store, long cutOff) throws FsException, IOException {
         SortedMap<HistoryId, BitSet> unexpired = missing(missing, cutOff);
         expected.dropOthers(begins.keySet(), unexpired);
-        CatalogMark.saveDropped(Objects.requireNonNull(volume), expected);
+        CatalogMark.saveDropped(Objects.requireNonNull(volume), store, expected);
         expected.save(store.storage());
     }
 

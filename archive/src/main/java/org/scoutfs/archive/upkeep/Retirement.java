@@ -140,7 +140,7 @@ public final class Retirement {
     private void copyLastStates() throws FsException, IOException {
         Host host = context.stores().host();
         new CatalogCopier(Catalog.of(heir, host))
-                .catchUp(List.of(Catalog.of(store, host)), CatalogMark.dropped(volume), log::problem);
+                .catchUp(List.of(Catalog.of(store, host)), CatalogMark.dropped(volume, heir), log::problem);
     }
 
     /** A store that is only lent to the volume has none of its states, but one that awaits its adoption may. */

@@ -285,8 +285,11 @@ public final class Verification {
         private boolean isDroppedNow(Want want) throws FsException, IOException {
             CatalogState state = Objects.requireNonNull(want.state());
             if (!notes.isDropped(state) && findings.damaged() < DamageNotes.MAX_NOTES) {
-                notes.add(store.catalogStorage())
-                        .addDropped(CatalogMark.dropped(volume).droppedText());
+                notes.add(store.catalogStorage());
+                if (CatalogMark.dropped(volume, store).isDropped(state)
+                        && store.catalogStorage().info(state.name()) == null) {
+                    notes.drop(state);
+                }
             }
             return notes.isDropped(state);
         }

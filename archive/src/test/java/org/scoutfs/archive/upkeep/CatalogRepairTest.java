@@ -8,7 +8,9 @@ import static org.scoutfs.archive.pool.StoresFixture.C;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +29,7 @@ import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 
@@ -220,6 +223,40 @@ class CatalogRepairTest {
 
             assertThat(states(A)).contains(first);
             assertThat(states(B)).doesNotContain(first);
+        });
+    }
+
+    @Test
+    void aPruneIsUndoneByPuttingTheStatesBackWithTheirNote() throws Exception {
+        f.run(() -> {
+            f.add(A);
+            f.start();
+            for (String name : List.of("/first", "/second")) {
+                v.awaitCopies(v.create(name, 100), A);
+                f.awaitState(A);
+            }
+            v.stop();
+            List<CatalogState> all = states(A);
+            ObjectStorage storage = f.store(A).storage();
+            Map<String, byte[]> backup = new HashMap<>();
+            for (String folder : List.of("catalog/", "expected/")) {
+                storage.forEach(folder, object -> backup.put(object.name(), storage.get(object.name())) == null);
+            }
+            f.keepPast(0);
+            v.pause(10);
+            assertThat(f.prune(A).states()).as("%s", v.lines).isPositive();
+
+            for (Map.Entry<String, byte[]> object : backup.entrySet()) {
+                storage.put(object.getKey(), object.getValue());
+            }
+            f.keepPast(3600);
+            f.add(B);
+            f.start();
+            v.pause(45);
+
+            assertThat(states(B)).containsAll(all);
+            assertThat(all)
+                    .noneMatch(new Past(v.volume, List.of(f.store(A), f.store(B)), v.host(), v.now())::isDropped);
         });
     }
 

@@ -1,10 +1,12 @@
 package org.scoutfs.archive.sim;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
 import org.scoutfs.archive.tape.jobs.LibraryJobs;
@@ -18,6 +20,8 @@ import org.scoutfs.tape.sim.SimulatedDrive.Fault;
 
 /** The steps of a {@link Turmoil} that befall drives and cartridges. Bad blocks are its own damage. */
 final class TapeFaults {
+    private static final int MAX_REBUILDS = 20;
+
     /** About as many as a batch has. */
     private static final int MAX_STEPS = 80;
 
@@ -79,12 +83,22 @@ final class TapeFaults {
         if (world.oneIn(2)) {
             await(store, Repack.KIND, List.of(anyCartridge().barcode()));
         }
-        await(store, RebuildJob.KIND, new Scope(List.of(), true).toArguments());
+        // The operator's own labelling may hold the drives.
+        List<String> all = new Scope(List.of(), true).toArguments();
+        for (int attempt = 0;
+                attempt < MAX_REBUILDS && await(store, RebuildJob.KIND, all).contains("' is in use");
+                attempt++) {
+            life.advance(TimeUnit.SECONDS.toNanos(5));
+        }
     }
 
-    private void await(TapeStore store, String kind, List<String> arguments) {
+    /** Returns why the command has failed; empty if it has not. */
+    @CanIgnoreReturnValue
+    private String await(TapeStore store, String kind, List<String> arguments) {
         ProcessLife command = TapeCommands.start(world, life.machines.getFirst(), store, kind, arguments);
         world.require(life.advanceUntil(3 * VolumeLife.PROGRESS_NANOS, command::isEnded), "%s does not end", kind);
+        Exception failure = command.failure();
+        return failure == null ? "" : ProcessLife.messages(failure);
     }
 
     /** It may fail for many reasons. What counts is that nothing is lost. */

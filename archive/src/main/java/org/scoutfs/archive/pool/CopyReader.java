@@ -277,7 +277,7 @@ public final class CopyReader implements PartSource, Read {
     }
 
     /**
-     * Returns the sources in the order in which to try them, the fastest first.
+     * Returns the sources in the order in which to try them: those in memory, and then the fastest first.
      *
      * @param ready the sources whose answer is already there, or on its way
      */
@@ -286,7 +286,8 @@ public final class CopyReader implements PartSource, Read {
         if (sorted.size() > 1) {
             Map<Source, Long> ranks = new HashMap<>();
             sources.forEach(source -> ranks.put(source, rank(source, ready)));
-            sorted.sort(Comparator.comparing(ranks::get));
+            sorted.sort(Comparator.comparing((Source source) -> source.object == null || !source.object.isInMemory())
+                    .thenComparing(ranks::get));
         }
         return new ArrayDeque<>(sorted);
     }

@@ -29,6 +29,11 @@ record CheckedBytes(ObjectBytes bytes, ArchiveStore store) implements ObjectByte
     }
 
     @Override
+    public boolean isInMemory() {
+        return bytes.isInMemory();
+    }
+
+    @Override
     public void requireLoaded() throws IOException {
         bytes.requireLoaded();
     }

@@ -20,6 +20,11 @@ public interface ObjectBytes extends AutoCloseable {
      */
     boolean read(ByteBuffer to, long position) throws IOException;
 
+    /** Returns whether all bytes were fetched already, so that a read costs nothing. */
+    default boolean isInMemory() {
+        return false;
+    }
+
     /**
      * Checks that the contents can be read now.
      *

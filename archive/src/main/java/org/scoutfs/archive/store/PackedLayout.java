@@ -279,6 +279,11 @@ final class PackedLayout implements Layout {
             return true;
         }
 
+        @Override
+        public boolean isInMemory() {
+            return endAt == 0;
+        }
+
         private void fetch(ByteBuffer to, long position) throws IOException {
             try {
                 storage.read(part.object(), part.offset() + position, to);

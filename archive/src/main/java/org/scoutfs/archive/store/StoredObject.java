@@ -214,6 +214,11 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return loaded;
     }
 
+    /** Whether the whole object was read together with its table, as a short one is. */
+    public boolean isInMemory() {
+        return bytes.isInMemory();
+    }
+
     /** Whether a part is being fetched ahead, or has already been fetched. */
     public boolean isFetchedAhead(long part) {
         return ahead.has(part);

@@ -221,6 +221,24 @@ class BatchReaderTest {
     }
 
     @Test
+    void anObjectThatWasReadWholeWithItsTableIsNotFetchedFromAnotherStore() throws Exception {
+        run(() -> {
+            near.write(0, PART + 1000);
+            far.write(0, PART + 1000);
+
+            try (BatchReader<Integer, Read> reader =
+                    BatchReader.of(stores, CopyAccess.RECALL, items(versions(1), near, far))) {
+                Read read = reader.take(0);
+                stores.health(near.storage.reads.isEmpty() ? far.open : near.open)
+                        .recordSlow();
+                assertThat(outcome(0, read)).isInstanceOf(ArchiveStore.class);
+            }
+
+            assertThat(near.storage.reads.size() + far.storage.reads.size()).isOne();
+        });
+    }
+
+    @Test
     void aLargeGapIsNotRead() throws Exception {
         run(() -> {
             near.pack(versions(5), Neighbours.MAX_GAP_BYTES);

@@ -32,8 +32,9 @@ final class DamageReport {
     private void noteAbsentStates() throws IOException {
         absent.addAll(world.statesOfLostPlaces());
         absent.addAll(store.overdueStates(process));
-        absent.addAll(store.forgottenStates());
         for (SimulatedStore other : world.stores) {
+            // A store expects all states that another one expects.
+            absent.addAll(other.forgottenStates());
             for (CatalogState state :
                     other.hasDamagedSegment() ? other.catalog().allStates() : Set.<CatalogState>of()) {
                 if (!store.hasEverHad(state) && other.wasDamaged(state)) {

@@ -70,6 +70,10 @@ public final class Witness {
     private final long stableSeq;
 
     private final ExpectedStates expected = new ExpectedStates();
+
+    /** The volume's copy of the dropped numbers. It only explains gaps, since a store may have been put back. */
+    private final ExpectedStates ofVolume = new ExpectedStates();
+
     private final Map<HistoryId, Integer> reached;
     private final List<ArchiveStore> stores;
 
@@ -148,7 +152,7 @@ public final class Witness {
         for (ArchiveStore store : stores) {
             expected.add(store.catalogStorage());
             if (volume != null) {
-                expected.addDropped(CatalogMark.dropped(volume, store).droppedText());
+                ofVolume.addDropped(CatalogMark.dropped(volume, store).droppedText());
             }
         }
     }
@@ -267,6 +271,8 @@ public final class Witness {
             return asked.get(store);
         }
         SortedMap<HistoryId, BitSet> missing = expected.missing(reached, states.keySet());
+        missing.forEach((history, numbers) -> numbers.andNot(ofVolume.dropped(history)));
+        missing.values().removeIf(BitSet::isEmpty);
         for (Map.Entry<HistoryId, BitSet> lost : missing.entrySet()) {
             if (endOf(new CatalogState(lost.getKey(), 0, lost.getValue().length() - 1, 0, 0)) > cutOff(store)) {
                 throw unknown(

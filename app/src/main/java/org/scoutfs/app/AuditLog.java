@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.age.AgeKey;
+import org.scoutfs.archive.backend.AgeKey;
 import org.scoutfs.common.command.EmptyWords;
 import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.libc.Accounts;

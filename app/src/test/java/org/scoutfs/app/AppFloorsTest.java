@@ -31,32 +31,26 @@ class AppFloorsTest {
             "tape.device tape.sim",
             "tape.cartridge",
             "tape.library tape.selftest",
-            "common.value common.system archive.threads archive.transfer",
+            "common.value common.system",
             "common.command",
-            "common.log common.output common.progress archive.storage archive.age",
-            "common.ioctl archive.storage.s3 archive.segment",
+            "common.log common.output common.progress",
+            "common.ioctl",
             "common.mounts app.man app.print",
+            "app.control app.unmounted",
+            "app.mount archive",
+            "archive.backend",
+            "archive.backend.s3",
+            "archive.volume",
+            "archive.catalog",
             "archive.store",
-            "app.control app.unmounted archive.catalog",
-            "app.mount archive.volume",
-            "archive.roster archive.record archive.ask archive.report archive.space",
-            "archive.pool",
+            "archive.hosts",
             "archive.rules",
-            "archive.files archive.review archive.movers",
-            "archive.gate",
-            "archive.stage archive.release archive.restore",
-            "archive.copy archive.past",
-            "archive.status",
+            "archive.space",
+            "archive.copy",
+            "archive.past",
             "archive.upkeep",
             "archive.agent",
-            "archive.tape.cartridges",
-            "archive.tape.layout",
-            "archive.tape.drives archive.tape.status",
-            "archive.tape.rebuild archive.tape.recall archive.tape.kind",
-            "archive.tape.jobs archive.tape.write",
-            "archive.tape.maintenance",
-            "archive.tape.agent",
-            "archive archive.tape",
+            "archive.tape",
             "app.bulk app.facts app.requestfiles app.usercommands app.quota",
             "app.archive app.demo app.locks app.scrub app.status app.support app.top",
             "app.fenced app.metrics app.mounted app.tape",
@@ -90,7 +84,16 @@ class AppFloorsTest {
     /** A mistake in the join must not reach the check that is to catch it. */
     @Test
     void theGateKnowsNothingOfTheUpkeep() {
-        assertThat(FLOOR_OF.get("archive.gate")).isLessThan(FLOOR_OF.get("archive.upkeep"));
+        String gate = "org\\.scoutfs\\.archive\\.upkeep\\.(Gate|Witness|Tree|Difference)(\\$.*)?";
+        noClasses()
+                .that()
+                .haveNameMatching(gate)
+                .should()
+                .dependOnClassesThat(DescribedPredicate.describe(
+                        "are other classes of the upkeep",
+                        type -> nameOf(type).equals("archive.upkeep")
+                                && !type.getBaseComponentType().getName().matches(gate)))
+                .check(CLASSES);
     }
 
     /** The store finds it as a service, so no other package can come to know the former formats. */
@@ -104,7 +107,7 @@ class AppFloorsTest {
         assertThat(callers("archive.store.ArchiveStore", "deleteContents")).containsExactly("Gate");
         assertThat(callers("archive.store.CountedStorage", "deleteContents"))
                 .containsExactly("ArchiveStore", "CountedStorage");
-        assertThat(callers("archive.tape.maintenance.Relabelling", "run")).containsExactly("CartridgeGate");
+        assertThat(callers("archive.tape.Relabelling", "run")).containsExactly("CartridgeGate");
         // LabelJob writes to blank and foreign cartridges, and is the explicit way to give a retired one up.
         assertThat(callers("tape.cartridge.Cartridge", "label|labelByForce|relabel"))
                 .containsExactly("LabelJob", "Relabelling");

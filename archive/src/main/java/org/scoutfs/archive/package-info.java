@@ -4,37 +4,24 @@
  * and docs/dev/archive-store.md the formats and races.
  *
  * <pre>
- * agent     the sessions and tasks of "archive run"
  * migrate   the stores of earlier versions
- * upkeep    verifying, repairing, pruning and retiring stores
- * status    how far archiving is, and what happens next to a file
+ * tape      stores whose contents are on cartridges
+ * agent     the loops of the agent, and the status of the archive
+ * upkeep    verifying, repairing, pruning and retiring stores, and the gate before each deletion
+ * past      earlier files and volumes: listing and restoring them
  * copy      copying files from the volume into a store
- * past      the past of a user's own files
- * stage     writing contents from the stores back into the volume
- * release   freeing the space of archived files
- * movers    letting the agents of other hosts move data
- * restore   turning a state of the catalog into a volume or into files
- * gate      the second witness before contents are destroyed
- * files     which copies a file has and needs
- * review    keeping the marks of files up to date
- * rules     which rule applies to a file
- * pool      all stores of a volume together: settings, health, reading a copy
- * roster    which agent has which role, and whether all hosts see the same stores
- * record    what the volume notes about each store
- * space     who lacks room on the data device
- * ask       questions from users to the agent
- * report    logs, counters and troubles
- * volume    access to files by inode number
+ * space     releasing files, and staging them again
+ * rules     which rule applies to a file, which copies it needs, and the marks that say so
+ * hosts     the roster of the agents, and the work that they share
+ * store     the stores of a volume: their settings and objects, the records that lead there, and the reader
  * catalog   names and attributes at many moments
- * store     the objects and control data of one store
- * segment   sorted records in immutable objects, and sorting
- * storage   objects in directories, and in buckets (storage.s3)
- * transfer  how many transfers are in flight, their memory and their rate
- * threads   the thread pool, which also runs in simulations
+ * volume    access to files by inode number, and the mailbox
+ * backend   objects in directories and in buckets (backend.s3), their encryption, and transfers
  * </pre>
  *
- * <p>A package imports only from those below it in this list. The packages in {@link org.scoutfs.archive.tape} are
- * above all of them: agent, cartridges, drives, jobs, kind, layout, maintenance, rebuild, recall, status and write.
+ * <p>A package imports only from those below it in this list. This package is below all of them. It has the log and the
+ * counters ({@code AgentLog}), what an administrator must act on ({@code AgentTroubles}), and the thread pool
+ * ({@code Workers}), which starts its threads through the host and so also runs in simulations.
  *
  * <h2>What is true at any moment</h2>
  *

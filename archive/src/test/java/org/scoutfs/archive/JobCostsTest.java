@@ -1,9 +1,9 @@
 package org.scoutfs.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.pool.StoresFixture.A;
-import static org.scoutfs.archive.pool.StoresFixture.B;
-import static org.scoutfs.archive.pool.StoresFixture.C;
+import static org.scoutfs.archive.store.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.B;
+import static org.scoutfs.archive.store.StoresFixture.C;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.io.IOException;
@@ -21,16 +21,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.StoresFixture;
-import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.restore.ContentsChoice;
-import org.scoutfs.archive.restore.RestorePlan;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.past.ContentsChoice;
+import org.scoutfs.archive.past.RestorePlan;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.space.Releaser;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.store.StoresFixture;
 import org.scoutfs.archive.upkeep.Retirement;
 import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.error.FsException;

@@ -14,9 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.testing.Needs;
 

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.copy.CopyOptions;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.release.Releaser.Outcome;
-import org.scoutfs.archive.stage.BulkStage;
+import org.scoutfs.archive.space.BulkStage;
+import org.scoutfs.archive.space.Releaser;
+import org.scoutfs.archive.space.Releaser.Outcome;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 

@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import org.scoutfs.archive.age.AgeKey;
-import org.scoutfs.archive.age.Keyring;
-import org.scoutfs.archive.pool.KnownKey;
-import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.backend.AgeKey;
+import org.scoutfs.archive.backend.Keyring;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.KnownKey;
+import org.scoutfs.archive.store.KnownStore;
 
 /** The key of all encrypted stores in tests. This process has it installed. */
 public final class TestKeys {

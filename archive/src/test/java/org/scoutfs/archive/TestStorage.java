@@ -16,12 +16,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.RejectedObjectException;
+import org.scoutfs.archive.backend.StoreLinks;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.transfer.StoreLinks;
 
 /** A directory that can act as a bucket with a cold class, refuse large objects, and fail at single ones. */
 public final class TestStorage {

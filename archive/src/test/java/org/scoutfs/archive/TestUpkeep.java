@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.Prune;

@@ -3,13 +3,12 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.past.Handover;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Ownership;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Advice;
@@ -59,7 +58,7 @@ final class AdoptCommand extends CommandWithHelp implements Callable<Integer> {
             }
             for (ArchiveStore store : stores) {
                 if (!Ownership.isOwner(volume, store)) {
-                    CatalogState last = Catalog.of(store, host).latest();
+                    CatalogState last = store.catalog(host).latest();
                     ArchiveSettings.read(store).extendPastOf(volume, host.clock(), target.log());
                     Handover.giveToMounted(store, volume);
                     if (last != null) {

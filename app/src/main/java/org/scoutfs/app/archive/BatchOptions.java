@@ -2,7 +2,7 @@ package org.scoutfs.app.archive;
 
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.tape.drives.Attachment;
+import org.scoutfs.archive.tape.Attachment;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.value.ByteSizes;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,9 +1,9 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import org.scoutfs.archive.ask.AgentQuestions;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.past.DeletedFile;
+import org.scoutfs.archive.volume.AgentQuestions;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.ListingCommand;

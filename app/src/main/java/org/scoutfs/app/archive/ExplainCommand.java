@@ -2,9 +2,9 @@ package org.scoutfs.app.archive;
 
 import java.util.List;
 import java.util.Locale;
-import org.scoutfs.archive.ask.AgentQuestions;
-import org.scoutfs.archive.status.Explainer;
-import org.scoutfs.archive.status.Explanation;
+import org.scoutfs.archive.agent.Explainer;
+import org.scoutfs.archive.agent.Explanation;
+import org.scoutfs.archive.volume.AgentQuestions;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.common.output.FieldSink;

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;

@@ -2,9 +2,9 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import org.scoutfs.archive.pool.ArchiveSettings;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.tape.TapeSettings;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.mounts.LocalMounts;

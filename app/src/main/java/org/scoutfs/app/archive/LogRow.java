@@ -1,9 +1,9 @@
 package org.scoutfs.app.archive;
 
 import java.util.Locale;
+import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.catalog.PathHistory.Change;
 import org.scoutfs.archive.catalog.PathHistory.Moment;
-import org.scoutfs.archive.report.LocalTimes;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.Row;
 import org.scoutfs.libc.NameText;

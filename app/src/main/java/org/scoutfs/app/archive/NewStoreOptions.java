@@ -2,22 +2,23 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownKey;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.StorageOptions;
-import org.scoutfs.archive.storage.s3.S3Kind;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StorageKinds;
+import org.scoutfs.archive.backend.StorageOptions;
+import org.scoutfs.archive.backend.s3.S3Kind;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.KnownKey;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PlaceInUseException;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.tape.cartridges.TapeSettings;
-import org.scoutfs.archive.tape.drives.Attachment;
-import org.scoutfs.archive.tape.drives.TapeAccess;
-import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.tape.Attachment;
+import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.archive.tape.TapeSettings;
+import org.scoutfs.archive.tape.TapeStores;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.Failures;
@@ -120,7 +121,8 @@ final class NewStoreOptions {
                 && !insecureHttp
                 && settings.stores().stream()
                         .noneMatch(known -> S3Kind.plainServer(known.place()).equals(server)
-                                && Storages.withoutOptions(known.place()).equals(Storages.withoutOptions(fullPlace)))) {
+                                && StorageKinds.withoutOptions(known.place())
+                                        .equals(StorageKinds.withoutOptions(fullPlace)))) {
             throw new FsException(
                     Errno.EPERM,
                     server + " is reached without TLS, so the network could read the store and forge answers",
@@ -131,7 +133,7 @@ final class NewStoreOptions {
     static FsException isPublic(String place) {
         return new FsException(
                 Errno.EPERM,
-                Storages.withoutOptions(place) + " answers requests without keys, so anybody could read all files",
+                StorageKinds.withoutOptions(place) + " answers requests without keys, so anybody could read all files",
                 new Advice("remove the anonymous access from the bucket, encrypt a new store with --key, or give"
                         + " --insecure-public"));
     }

@@ -3,11 +3,12 @@ package org.scoutfs.app.archive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.StorageOptions;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StorageKinds;
+import org.scoutfs.archive.backend.StorageOptions;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.FailureDomain;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.common.command.Advice;
@@ -67,8 +68,8 @@ record PlaceChecker(ArchiveSettings settings, StorageOptions buckets, Host host)
      */
     private void requireNotNested(String place) throws FsException, IOException {
         for (KnownStore other : settings.stores()) {
-            String known = Storages.withoutOptions(other.place());
-            if ((areNested(known, Storages.withoutOptions(place)) || areNested(known, withoutLinks(place)))
+            String known = StorageKinds.withoutOptions(other.place());
+            if ((areNested(known, StorageKinds.withoutOptions(place)) || areNested(known, withoutLinks(place)))
                     && (other.state().isUsable() || hasStore(other.place()))) {
                 throw new FsException(
                         Errno.EINVAL,
@@ -85,7 +86,7 @@ record PlaceChecker(ArchiveSettings settings, StorageOptions buckets, Host host)
     /** Resolves the symbolic links in the part of a directory's path that exists. */
     private static String withoutLinks(String place) {
         return Storages.isRemote(place)
-                ? Storages.withoutOptions(place)
+                ? StorageKinds.withoutOptions(place)
                 : NameText.of(FailureDomain.withoutLinks(NameText.path(place)));
     }
 }

@@ -3,7 +3,7 @@ package org.scoutfs.app.archive;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.store.Setting;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.common.value.TimeSpan;

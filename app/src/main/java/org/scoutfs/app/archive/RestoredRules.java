@@ -3,10 +3,10 @@ package org.scoutfs.app.archive;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
 import org.scoutfs.archive.rules.StoredRules;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.libc.ShownText;
 
 /**

@@ -3,7 +3,7 @@ package org.scoutfs.app.archive;
 import java.util.Map;
 import java.util.Stack;
 import java.util.stream.Stream;
-import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.store.Setting;
 import org.scoutfs.common.value.BadValue;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.common.value.PastedText;

@@ -1,8 +1,8 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;

@@ -5,19 +5,20 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.age.Keyring;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.ArchiveSettings.MinCopies;
-import org.scoutfs.archive.pool.KnownKey;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.Setting;
-import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.restore.Handover;
-import org.scoutfs.archive.status.ProtectionCheck;
-import org.scoutfs.archive.storage.s3.S3Options;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.backend.Keyring;
+import org.scoutfs.archive.backend.StorageKinds;
+import org.scoutfs.archive.backend.s3.S3Options;
+import org.scoutfs.archive.past.Handover;
+import org.scoutfs.archive.store.ArchiveSettings;
+import org.scoutfs.archive.store.ArchiveSettings.MinCopies;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.KnownKey;
+import org.scoutfs.archive.store.KnownStore;
+import org.scoutfs.archive.store.Ownership;
+import org.scoutfs.archive.store.Setting;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.upkeep.ProtectionCheck;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.ioctl.VolumePath;
@@ -104,7 +105,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
             if (isNew) {
                 create(place, key, places, stores, log);
             } else if (!layout.isEmpty()) {
-                log.problem(Storages.withoutOptions(place) + " is a store already, and keeps its layout");
+                log.problem(StorageKinds.withoutOptions(place) + " is a store already, and keeps its layout");
             }
             try (ArchiveStore store = Storages.openStore(place, buckets, host)) {
                 if (keyFile != null
@@ -112,7 +113,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                         && stores.settings().key(store.id()).equals(KnownKey.NONE)) {
                     throw new FsException(
                             Errno.EEXIST,
-                            Storages.withoutOptions(place) + " is a store without encryption, and cannot get a key",
+                            StorageKinds.withoutOptions(place) + " is a store without encryption, and cannot get a key",
                             new Advice("add a new store with --key, and retire this one into it"));
                 }
                 key.requireOf(store);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.past.Handover;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.mounts.LocalMounts;
@@ -81,8 +81,7 @@ final class StoreTakeover {
                 return "the volume of " + store.location() + " is mounted at " + mount.mountPoint();
             }
         }
-        Optional<CatalogState> state =
-                Optional.ofNullable(Catalog.of(store, host).latest());
+        Optional<CatalogState> state = Optional.ofNullable(store.catalog(host).latest());
         return latest.computeIfAbsent(store, _ -> state).equals(state)
                 ? null
                 : "an agent has archived into " + store.location() + " meanwhile, so its volume is alive";
@@ -111,7 +110,7 @@ final class StoreTakeover {
                 if (!failed.containsKey(store)) {
                     List<Catalog> all = stores.stream()
                             .filter(other -> !failed.containsKey(other))
-                            .map(other -> Catalog.of(other, host))
+                            .map(other -> other.catalog(host))
                             .toList();
                     Handover.giveToRestored(host, store, state, history, all, fsid);
                 }

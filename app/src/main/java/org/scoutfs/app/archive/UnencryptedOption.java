@@ -1,10 +1,10 @@
 package org.scoutfs.app.archive;
 
 import java.util.List;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.KnownStore;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;

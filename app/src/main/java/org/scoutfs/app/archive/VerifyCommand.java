@@ -6,16 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.status.ProtectionCheck;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.Ownership;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.LackingCopies;
+import org.scoutfs.archive.upkeep.ProtectionCheck;
 import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.output.Output;
@@ -143,7 +143,8 @@ public final class VerifyCommand extends FilesCommand {
         }
         boolean sound = verify(context);
         for (StoreSet.Missing store : context.stores().missing()) {
-            context.log().plain(Storages.withoutOptions(store.place()) + ": not verified: " + Reason.of(store.why()));
+            context.log()
+                    .plain(StorageKinds.withoutOptions(store.place()) + ": not verified: " + Reason.of(store.why()));
         }
         return sound && complete;
     }

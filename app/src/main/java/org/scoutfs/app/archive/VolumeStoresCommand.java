@@ -2,7 +2,7 @@ package org.scoutfs.app.archive;
 
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.AgentLog;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.error.FsException;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.restore.Outcome;
+import org.scoutfs.archive.past.Outcome;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.error.FsException;
@@ -55,7 +55,7 @@ public interface EarlierFiles {
     Outcome outcome(long ino) throws FsException, IOException;
 
     /**
-     * @throws org.scoutfs.archive.storage.ColdObjectException after it has ordered the restore; so may reads
+     * @throws org.scoutfs.archive.backend.ColdObjectException after it has ordered the restore; so may reads
      * @throws IOException if the contents cannot be had
      */
     Bytes open(long ino) throws FsException, IOException;

@@ -1,7 +1,7 @@
 package org.scoutfs.app.bulk;
 
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.restore.Outcome;
+import org.scoutfs.archive.past.Outcome;
 
 /** What the user has to know about a name that has not failed. */
 enum NameNote {

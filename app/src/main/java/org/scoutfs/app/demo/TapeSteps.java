@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import org.scoutfs.app.mount.ClassPath;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.rebuild.CatalogOnTape;
+import org.scoutfs.archive.tape.CatalogOnTape;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 

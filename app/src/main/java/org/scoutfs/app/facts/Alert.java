@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.pool.Timeouts;
+import org.scoutfs.archive.store.Timeouts;
 import org.scoutfs.libc.ShownText;
 
 /**

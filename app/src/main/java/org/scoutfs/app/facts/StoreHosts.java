@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.scoutfs.archive.roster.AgentEntry;
-import org.scoutfs.archive.roster.Role;
-import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.roster.StoreView;
+import org.scoutfs.archive.hosts.AgentEntry;
+import org.scoutfs.archive.hosts.Role;
+import org.scoutfs.archive.hosts.Roster;
+import org.scoutfs.archive.hosts.StoreView;
 import org.scoutfs.libc.ShownText;
 
 /**

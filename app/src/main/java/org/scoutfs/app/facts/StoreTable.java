@@ -12,14 +12,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.status.ArchiveBacklog;
-import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.StrandedFiles;
-import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.agent.ArchiveBacklog;
+import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.agent.StrandedFiles;
+import org.scoutfs.archive.backend.StorageKinds;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.tape.status.LibraryReport;
-import org.scoutfs.archive.tape.status.TapeProgress;
+import org.scoutfs.archive.tape.LibraryReport;
+import org.scoutfs.archive.tape.TapeProgress;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.common.output.Columns;
 import org.scoutfs.error.Counted;
@@ -97,7 +97,7 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
                 List<String> row = new ArrayList<>(Collections.nCopies(HEADINGS.size() - 1, "-"));
                 row.set(0, store.name());
                 row.set(1, store.state().word());
-                row.add(Storages.withoutOptions(store.place()));
+                row.add(StorageKinds.withoutOptions(store.place()));
                 rows.add(row);
             }
         }

@@ -19,19 +19,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.roster.Stamps;
-import org.scoutfs.archive.status.ArchiveBacklog;
-import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.DiskState;
-import org.scoutfs.archive.status.FormerOwners;
-import org.scoutfs.archive.status.FormerOwners.Finding;
-import org.scoutfs.archive.storage.StorageOptions;
-import org.scoutfs.archive.storage.s3.S3Options;
+import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.agent.ArchiveBacklog;
+import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.agent.DiskState;
+import org.scoutfs.archive.agent.FormerOwners;
+import org.scoutfs.archive.agent.FormerOwners.Finding;
+import org.scoutfs.archive.backend.StorageKinds;
+import org.scoutfs.archive.backend.StorageOptions;
+import org.scoutfs.archive.backend.s3.S3Options;
+import org.scoutfs.archive.hosts.Stamps;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
@@ -235,7 +236,7 @@ public final class Stores {
         opened.all().forEach(store -> places.put(Storages.displayName(store.location()), () -> store));
         opened.missing()
                 .forEach(store ->
-                        places.putIfAbsent(Storages.displayName(Storages.withoutOptions(store.place())), () -> {
+                        places.putIfAbsent(Storages.displayName(StorageKinds.withoutOptions(store.place())), () -> {
                             throw store.why();
                         }));
         Source source = new Source() {
@@ -332,7 +333,7 @@ public final class Stores {
             for (KnownStore store : volume.settings().stores()) {
                 if (store.state().isUsable()) {
                     all.computeIfAbsent(
-                            Storages.withoutOptions(store.place()),
+                            StorageKinds.withoutOptions(store.place()),
                             shown ->
                                     new Target(shown, store.place(), new StoreFacts.Owner(volume.mountPoint(), store)));
                 }

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.cartridges.CartridgeRecord;
-import org.scoutfs.archive.tape.layout.TapeStores;
-import org.scoutfs.archive.tape.status.LibraryReport;
-import org.scoutfs.archive.tape.status.TapeProgress;
+import org.scoutfs.archive.tape.CartridgeRecord;
+import org.scoutfs.archive.tape.LibraryReport;
+import org.scoutfs.archive.tape.TapeProgress;
+import org.scoutfs.archive.tape.TapeStores;
 import org.scoutfs.libc.ShownText;
 
 /** What is wrong with the drives and cartridges of a tape store. */

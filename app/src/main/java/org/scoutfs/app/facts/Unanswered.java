@@ -1,7 +1,7 @@
 package org.scoutfs.app.facts;
 
-import org.scoutfs.archive.pool.Timeouts;
-import org.scoutfs.archive.roster.OtherCopyException;
+import org.scoutfs.archive.hosts.OtherCopyException;
+import org.scoutfs.archive.store.Timeouts;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;

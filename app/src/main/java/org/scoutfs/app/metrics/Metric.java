@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.scoutfs.app.facts.StoreHosts;
-import org.scoutfs.archive.report.ArchiveTrouble;
+import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.common.mounts.Stall;
 import org.scoutfs.counter.Trouble;
 import org.scoutfs.host.WaitCause;

@@ -1,8 +1,8 @@
 package org.scoutfs.app.metrics;
 
 import java.util.List;
-import org.scoutfs.archive.tape.status.LibraryReport;
-import org.scoutfs.archive.tape.status.TapeProgress;
+import org.scoutfs.archive.tape.LibraryReport;
+import org.scoutfs.archive.tape.TapeProgress;
 
 /** The numbers of a tape store. All but the first are missing while no agent reports on its drives. */
 final class TapeMetrics {

@@ -2,7 +2,7 @@ package org.scoutfs.app.status;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import org.scoutfs.archive.status.DiskState;
+import org.scoutfs.archive.agent.DiskState;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.Row;

@@ -1,7 +1,7 @@
 package org.scoutfs.app.tape;
 
 import java.util.List;
-import org.scoutfs.archive.tape.maintenance.CartridgeUse;
+import org.scoutfs.archive.tape.CartridgeUse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -1,7 +1,7 @@
 package org.scoutfs.app.tape;
 
 import java.util.List;
-import org.scoutfs.archive.tape.jobs.LibraryJobs;
+import org.scoutfs.archive.tape.LibraryJobs;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -3,7 +3,7 @@ package org.scoutfs.app.tape;
 import java.io.IOException;
 import java.util.List;
 import org.scoutfs.app.archive.StoresOrVolume;
-import org.scoutfs.archive.tape.jobs.Barcodes;
+import org.scoutfs.archive.tape.Barcodes;
 import org.scoutfs.common.output.ListingCommand;
 import org.scoutfs.common.output.Output;
 import org.scoutfs.error.FsException;

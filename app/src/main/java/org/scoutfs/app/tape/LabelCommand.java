@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.archive.RebuildOptions;
-import org.scoutfs.archive.tape.jobs.LabelJob;
+import org.scoutfs.archive.tape.LabelJob;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -1,7 +1,7 @@
 package org.scoutfs.app.tape;
 
 import java.util.List;
-import org.scoutfs.archive.tape.maintenance.Losses;
+import org.scoutfs.archive.tape.Losses;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -2,8 +2,8 @@ package org.scoutfs.app.tape;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.scoutfs.archive.tape.jobs.Barcodes;
-import org.scoutfs.archive.tape.maintenance.Repack;
+import org.scoutfs.archive.tape.Barcodes;
+import org.scoutfs.archive.tape.Repack;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

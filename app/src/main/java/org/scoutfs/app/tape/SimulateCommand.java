@@ -3,7 +3,7 @@ package org.scoutfs.app.tape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.scoutfs.archive.tape.drives.TapeAccess;
+import org.scoutfs.archive.tape.TapeAccess;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;

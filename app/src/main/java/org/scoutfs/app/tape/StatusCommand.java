@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.scoutfs.app.archive.StoresOrVolume;
-import org.scoutfs.archive.status.ArchiveProgress;
+import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.output.ListingCommand;
 import org.scoutfs.common.output.Output;

@@ -3,7 +3,7 @@ package org.scoutfs.app.tape;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.archive.Seconds;
-import org.scoutfs.archive.tape.maintenance.CartridgeCheck;
+import org.scoutfs.archive.tape.CartridgeCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -1,7 +1,7 @@
 package org.scoutfs.app.tape;
 
 import java.util.List;
-import org.scoutfs.archive.tape.agent.JobKinds;
+import org.scoutfs.archive.tape.JobKinds;
 import picocli.CommandLine.Command;
 
 /** {@code scoutfs tape write}. */

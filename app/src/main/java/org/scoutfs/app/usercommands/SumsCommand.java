@@ -1,6 +1,6 @@
 package org.scoutfs.app.usercommands;
 
-import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.error.Errno;
 import picocli.CommandLine.Command;
 

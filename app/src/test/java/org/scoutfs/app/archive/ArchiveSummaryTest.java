@@ -12,12 +12,12 @@ import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.TestFacts;
-import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.status.ArchiveBacklog;
-import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.DiskOnly;
-import org.scoutfs.archive.status.DiskState;
-import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.agent.ArchiveBacklog;
+import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.agent.DiskOnly;
+import org.scoutfs.archive.agent.DiskState;
+import org.scoutfs.archive.agent.Rates;
 import org.scoutfs.archive.store.PruneState;
 
 class ArchiveSummaryTest {

@@ -16,12 +16,12 @@ import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.pool.Catalogs;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.restore.Handover;
-import org.scoutfs.archive.restore.WrittenStates;
-import org.scoutfs.archive.restore.WrittenStates.Node;
+import org.scoutfs.archive.past.Catalogs;
+import org.scoutfs.archive.past.Handover;
+import org.scoutfs.archive.past.WrittenStates;
+import org.scoutfs.archive.past.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.archive.restore.WrittenStates;
+import org.scoutfs.archive.past.WrittenStates;
 import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.format.PinLimits;
 import org.scoutfs.mount.DeviceCheck;

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.app.facts.TestFacts;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.roster.StoreView;
+import org.scoutfs.archive.hosts.Roster;
+import org.scoutfs.archive.hosts.StoreView;
+import org.scoutfs.archive.store.ArchiveSettings;
+import org.scoutfs.archive.store.KnownStore;
 
 class StoreLoseCommandTest {
     private static final KnownStore COLD = new KnownStore(1, "cold", "/cold", KnownStore.State.ACTIVE, 0, 5);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.restore.WrittenStates;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.past.WrittenStates;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.host.Host;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AdjustableClock;
-import org.scoutfs.archive.restore.Outcome;
+import org.scoutfs.archive.past.Outcome;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Inode;

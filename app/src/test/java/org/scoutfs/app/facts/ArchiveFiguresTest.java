@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.review.ContentSums;
-import org.scoutfs.archive.status.ArchiveBacklog;
-import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.DiskOnly;
-import org.scoutfs.archive.status.DiskState;
-import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.agent.ArchiveBacklog;
+import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.agent.DiskOnly;
+import org.scoutfs.archive.agent.DiskState;
+import org.scoutfs.archive.agent.Rates;
+import org.scoutfs.archive.rules.ContentSums;
 import org.scoutfs.archive.store.PruneState;
 
 class ArchiveFiguresTest {

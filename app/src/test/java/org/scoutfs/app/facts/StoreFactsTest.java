@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.report.ArchiveTrouble;
-import org.scoutfs.archive.status.ArchiveBacklog;
-import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.DiskOnly;
-import org.scoutfs.archive.status.Rates;
+import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.agent.ArchiveBacklog;
+import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.agent.DiskOnly;
+import org.scoutfs.archive.agent.Rates;
 import org.scoutfs.archive.store.PruneState;
 
 class StoreFactsTest {

@@ -8,18 +8,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.roster.StoreView.Access;
-import org.scoutfs.archive.status.ArchiveBacklog;
-import org.scoutfs.archive.status.ArchiveProgress;
-import org.scoutfs.archive.status.DiskOnly;
-import org.scoutfs.archive.status.ProtectionCheck;
-import org.scoutfs.archive.status.Rates;
-import org.scoutfs.archive.status.StoreMarks;
+import org.scoutfs.archive.agent.ArchiveBacklog;
+import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.agent.DiskOnly;
+import org.scoutfs.archive.agent.Rates;
+import org.scoutfs.archive.hosts.Roster;
+import org.scoutfs.archive.hosts.StoreView.Access;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.upkeep.ProtectionCheck;
+import org.scoutfs.archive.upkeep.StoreMarks;
 import org.scoutfs.common.system.HostName;
 
 class StoreTableTest {

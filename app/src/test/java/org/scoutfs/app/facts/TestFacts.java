@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.roster.AgentEntry;
-import org.scoutfs.archive.roster.Role;
-import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.roster.Stamp;
-import org.scoutfs.archive.roster.StoreView;
+import org.scoutfs.archive.hosts.AgentEntry;
+import org.scoutfs.archive.hosts.Role;
+import org.scoutfs.archive.hosts.Roster;
+import org.scoutfs.archive.hosts.Stamp;
+import org.scoutfs.archive.hosts.StoreView;
+import org.scoutfs.archive.store.ArchiveSettings;
+import org.scoutfs.archive.store.KnownStore;
 
 /** Makes the facts of stores for the tests of those who show them. */
 public final class TestFacts {

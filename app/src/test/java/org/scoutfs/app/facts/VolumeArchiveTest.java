@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KeepPast;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.Setting;
-import org.scoutfs.archive.roster.Roster;
+import org.scoutfs.archive.hosts.Roster;
 import org.scoutfs.archive.rules.RuleStores;
-import org.scoutfs.archive.status.ProtectionCheck;
-import org.scoutfs.archive.status.StoreMarks;
+import org.scoutfs.archive.store.ArchiveSettings;
+import org.scoutfs.archive.store.KeepPast;
+import org.scoutfs.archive.store.KnownStore;
+import org.scoutfs.archive.store.Setting;
+import org.scoutfs.archive.upkeep.ProtectionCheck;
+import org.scoutfs.archive.upkeep.StoreMarks;
 
 /** What waits for the administrator is a problem of the volume, with the command that ends it. */
 class VolumeArchiveTest {

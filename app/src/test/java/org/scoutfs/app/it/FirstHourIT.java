@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.storage.s3.S3Server;
+import org.scoutfs.archive.backend.s3.S3Server;
 
 /** The blocks of docs/first-hour.md run in one shell against a real bucket, and print the lines that the page shows. */
 @Tag("system")

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.archive.age.Keyring;
+import org.scoutfs.archive.backend.Keyring;
 import org.scoutfs.mount.GoldenVolume.Row;
 import org.scoutfs.mount.ReleaseVolume;
 import org.scoutfs.mount.StoredVolumes;

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.scoutfs.archive.storage.s3.S3Server;
+import org.scoutfs.archive.backend.s3.S3Server;
 
 /** Runs a script of the tests beside a MinIO server, in an empty directory and a private mount namespace. */
 final class MinioScript {

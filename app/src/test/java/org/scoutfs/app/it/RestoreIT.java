@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.restore.WrittenStates;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.s3.S3Server;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.s3.S3Server;
+import org.scoutfs.archive.past.WrittenStates;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.format.InodeItem;
 

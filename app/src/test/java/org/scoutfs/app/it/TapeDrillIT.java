@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.tape.cartridges.TapeSettings;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.tape.TapeSettings;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.iscsi.TgtLibrary;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.facts.TestFacts;
-import org.scoutfs.archive.roster.StoreView;
+import org.scoutfs.archive.hosts.StoreView;
 
 /** Directories of files stand for mounts. */
 class MetricsCommandTest {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.app.tape.TapeStoreStatusTest;
-import org.scoutfs.archive.tape.status.TapeProgress;
+import org.scoutfs.archive.tape.TapeProgress;
 
 class TapeMetricsTest {
     private static List<String> lines(TapeProgress tape) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.status.DiskState;
+import org.scoutfs.archive.agent.DiskState;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountFiles;
 

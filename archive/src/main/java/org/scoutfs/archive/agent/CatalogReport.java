@@ -2,10 +2,10 @@ package org.scoutfs.archive.agent;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 

@@ -6,8 +6,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.copy.FileResults;
 import org.scoutfs.archive.copy.StoreWriter;
-import org.scoutfs.archive.stage.RecallLane;
-import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.space.RecallLane;
+import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 

@@ -3,7 +3,7 @@ package org.scoutfs.archive.agent;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;

@@ -2,9 +2,9 @@ package org.scoutfs.archive.agent;
 
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.space.Pressure;
-import org.scoutfs.archive.space.SpaceMarks;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.volume.Pressure;
+import org.scoutfs.archive.volume.SpaceMarks;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;

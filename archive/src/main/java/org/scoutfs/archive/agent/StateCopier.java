@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.record.CatalogMark;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.error.FsException;
 
 /**
@@ -130,7 +130,7 @@ final class StateCopier {
             work.history().confirm();
         }
         IOException failure = steps.runOne(source, stop, _ -> {
-            Catalog from = Catalog.of(source, context.stores().host());
+            Catalog from = source.catalog(context.stores().host());
             lists.set(before == null || wanted == null || !own.copyBetween(before, wanted, from));
             if (lists.get()) {
                 CatalogMark _ = CatalogMark.follow(

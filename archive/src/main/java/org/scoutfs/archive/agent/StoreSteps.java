@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.Tasks;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.threads.Tasks;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.error.FsException;
 
 /** Runs one step for several stores at the same time, and does not wait for a store that hangs. */

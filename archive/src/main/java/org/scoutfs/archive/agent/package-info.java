@@ -11,7 +11,7 @@
  * <h2>The catalog</h2>
  *
  * <p>Only the agent that archives into a store adds states to it, in that store's {@code CatalogWork}. One store is the
- * writer, and the others copy. The {@link org.scoutfs.archive.record.CatalogMark} of the volume is all that they share,
+ * writer, and the others copy. The {@link org.scoutfs.archive.store.CatalogMark} of the volume is all that they share,
  * so they may belong to different agents.
  *
  * <ul>
@@ -27,6 +27,17 @@
  * <p>A version gets a state if it lives until the read that follows its record. That takes one commit and one read. It
  * takes up to a second more amid a pass of the archiver, and longer if reads would take more than a twentieth of the
  * time. The records that other hosts set are read within five seconds of their commit.
+ *
+ * <h2>Status</h2>
+ *
+ * <p>Gathers the status of an archive for commands and metrics.
+ *
+ * <p>{@code ArchiveProgress} asks one store whether an agent archives into it, and what problems the agent has.
+ * {@code ArchiveBacklog} asks the volume which files that store still lacks. {@code DiskState} describes the data
+ * device. {@code Explainer} answers {@code archive explain} with the {@code Plan} for one file, which a kind of store
+ * may adjust through an {@code Outlook}. {@code StrandedSearch} finds the released files whose contents are only in
+ * unusable stores. It keeps its result in a mark on the root directory, and {@code StoreMarks} keeps there what
+ * {@code verify} and {@code retire} report. No other class here changes the volume.
  */
 @NullMarked
 package org.scoutfs.archive.agent;

@@ -15,15 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.BlockCache;
-import org.scoutfs.archive.segment.RecordCursor;
-import org.scoutfs.archive.segment.RecordSorter;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.transfer.OrderedRequests;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.OrderedRequests;
+import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
@@ -58,11 +53,6 @@ public final class Catalog {
      */
     public Catalog(ObjectStorage storage, LongSupplier ids) {
         this(storage, ids, null, null);
-    }
-
-    /** Opens the catalog of a store of any version. */
-    public static Catalog of(ArchiveStore store, Host host) {
-        return new Catalog(store.catalogStorage(), host.random()::nextLong);
     }
 
     /** Opens a catalog for a writer of large segments, which other threads then compress. */
@@ -112,7 +102,7 @@ public final class Catalog {
 
     /** Returns the place of this copy, for messages. */
     public String location() {
-        return Storages.withoutOptions(storage.location());
+        return StorageKinds.withoutOptions(storage.location());
     }
 
     /** Returns the states that can be restored as a whole, oldest first. */

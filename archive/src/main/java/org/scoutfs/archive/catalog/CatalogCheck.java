@@ -11,9 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.RecordCursor;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.backend.ObjectException;
 
 /** Reads states completely to find out whether they are sound. It reads each segment once. Not thread-safe. */
 final class CatalogCheck {

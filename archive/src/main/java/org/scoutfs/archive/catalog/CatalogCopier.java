@@ -10,11 +10,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.segment.SegmentBytes;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * Copies states into one store's catalog, each after its segments. Each segment is read back, so damage does not

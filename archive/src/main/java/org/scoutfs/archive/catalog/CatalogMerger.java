@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.MergeRule;
-import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 

@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.RecordCursor;
-import org.scoutfs.archive.segment.RecordSorter;
-import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.error.FsException;
 

@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.Fields;
+import org.scoutfs.archive.backend.Fields;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.error.Counted;
 
 /**

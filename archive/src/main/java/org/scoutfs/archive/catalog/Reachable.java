@@ -3,8 +3,6 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.RecordCursor;
-import org.scoutfs.archive.segment.RecordKeys;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;

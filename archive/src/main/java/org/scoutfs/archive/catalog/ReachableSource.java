@@ -2,7 +2,6 @@ package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.RecordCursor;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;

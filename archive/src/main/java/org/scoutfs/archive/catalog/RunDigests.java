@@ -3,7 +3,7 @@ package org.scoutfs.archive.catalog;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import org.scoutfs.archive.store.Digests;
+import org.scoutfs.archive.Digests;
 import org.scoutfs.catalog.CatalogRecord;
 
 /**

@@ -7,13 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.BlockCache;
-import org.scoutfs.archive.segment.MergedCursor;
-import org.scoutfs.archive.segment.RecordCursor;
-import org.scoutfs.archive.segment.RecordKeys;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.segment.SegmentCursor;
-import org.scoutfs.archive.segment.SegmentReader;
 
 /** Keeps the most recently used segments open, because states share most of their segments. Not thread-safe. */
 final class SegmentReaders {

@@ -6,9 +6,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /** A state with the list of the storage objects that it consists of, for copying it to another storage. */
 public final class StateObjects {

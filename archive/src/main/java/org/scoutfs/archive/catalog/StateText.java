@@ -5,9 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.LaterFormatException;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.LaterFormatException;
 
 /** Encodes and decodes the object of a state: lines of text, which the package page describes. */
 public final class StateText {

@@ -5,10 +5,9 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.transfer.OrderedRequests;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.OrderedRequests;
 
 /** Lists, reads, writes and removes the states of a catalog in a storage. Thread-safe. */
 final class StoredStates {

@@ -1,7 +1,7 @@
 /**
  * Keeps the names and inodes of a volume as they were at many moments. They are written as they change, and can be
  * looked up one by one or read as a whole. The volume has one catalog, and each store has a copy of it.
- * {@link org.scoutfs.catalog} defines the records, and {@link org.scoutfs.archive.segment} the files that hold them.
+ * {@link org.scoutfs.catalog} defines the records, and segments are the files that hold them.
  *
  * <pre>
  * catalog/histories/HISTORY/TIME-NUMBER-SEQ-ID   a state: a moment, and the segments that have its records, newest first
@@ -67,6 +67,20 @@
  * <p>Changes are sorted in 32 MiB; beyond that in temporary files that take about what the segment will. The set of
  * existing inodes takes up to a bit for each assigned inode number ({@link org.scoutfs.archive.catalog.InodeSet}): 128
  * KiB for a million files, 128 MiB for a billion, and up to as much again for directories that are still to be read.
+ *
+ * <h2>Segments</h2>
+ *
+ * <p>Sorted data that may not fit into memory. A segment is an immutable, compressed file of sorted records with an
+ * index. The catalog and the table of a store are made of segments.
+ *
+ * <pre>
+ * blocks    {@link org.scoutfs.archive.catalog.PackedBlock}: records of up to 128 KiB, compressed. When there are enough of a level, a block of
+ *           the level above follows that has the first key, the offset and the length of each. The last block is the root
+ * trailer   {@link org.scoutfs.archive.catalog.SegmentTrailer}: where the root is, and the version of the format
+ * </pre>
+ *
+ * <p>The last 64 KiB are read first. They have the root, so a key in a segment of up to a million inodes costs one more
+ * read, in larger ones two. Reading a whole segment fetches up to 4 MiB at once.
  */
 @NullMarked
 package org.scoutfs.archive.catalog;

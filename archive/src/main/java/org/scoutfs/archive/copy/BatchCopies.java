@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import org.scoutfs.archive.files.FileStatus;
-import org.scoutfs.archive.movers.Batch;
-import org.scoutfs.archive.movers.Job;
-import org.scoutfs.archive.movers.SharedQueue;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.hosts.Batch;
+import org.scoutfs.archive.hosts.Job;
+import org.scoutfs.archive.hosts.SharedQueue;
+import org.scoutfs.archive.rules.FileStatus;
+import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.error.FsException;
 
 /**

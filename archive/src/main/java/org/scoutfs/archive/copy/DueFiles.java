@@ -1,8 +1,8 @@
 package org.scoutfs.archive.copy;
 
 import java.util.List;
-import org.scoutfs.archive.files.FileStatuses;
 import org.scoutfs.archive.rules.Exclusion;
+import org.scoutfs.archive.rules.FileStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.VolumeIndexes.Marked;
 import org.scoutfs.error.FsException;

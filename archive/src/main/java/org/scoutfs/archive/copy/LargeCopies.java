@@ -10,7 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.movers.SharedQueue;
+import org.scoutfs.archive.hosts.SharedQueue;
 
 /**
  * Copies large files on a few of the copy threads, never on all, so that a copy that takes hours does not delay other

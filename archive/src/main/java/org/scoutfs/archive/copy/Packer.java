@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.StoreLink;
+import org.scoutfs.archive.backend.Transfer;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.transfer.StoreLink;
-import org.scoutfs.archive.transfer.Transfer;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.host.HostClock;
 

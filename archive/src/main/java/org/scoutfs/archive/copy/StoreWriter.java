@@ -2,9 +2,9 @@ package org.scoutfs.archive.copy;
 
 import java.io.IOException;
 import java.util.List;
-import org.scoutfs.archive.files.FileStatus;
-import org.scoutfs.archive.pool.StoreSet;
+import org.scoutfs.archive.rules.FileStatus;
 import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 

@@ -17,11 +17,11 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.Fields;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.store.Fields;
 import org.scoutfs.archive.store.StoreHistory;
 
 /**

@@ -13,15 +13,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StoreLink;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
+import org.scoutfs.archive.catalog.Segment;
 import org.scoutfs.archive.catalog.StateText;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.Table;
-import org.scoutfs.archive.transfer.StoreLink;
 import org.scoutfs.catalog.TemporaryFile;
 
 /**

@@ -12,19 +12,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.OrderedRequests;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
+import org.scoutfs.archive.catalog.Segment;
+import org.scoutfs.archive.catalog.SegmentBytes;
 import org.scoutfs.archive.catalog.StateText;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.segment.SegmentBytes;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.FormerVersions;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.transfer.OrderedRequests;
 
 /** Adds the objects of the present version to a store of an earlier one. */
 public final class Migration implements FormerVersions {

@@ -13,7 +13,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
-import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;

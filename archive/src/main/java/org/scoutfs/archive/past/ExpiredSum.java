@@ -3,7 +3,7 @@ package org.scoutfs.archive.past;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.scoutfs.archive.record.GivenSum;
+import org.scoutfs.archive.store.GivenSum;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.catalog.CatalogInode;

@@ -3,10 +3,10 @@ package org.scoutfs.archive.past;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.past.EarlierFile.Step;
-import org.scoutfs.archive.storage.ColdObjectException;
 import org.scoutfs.error.FsException;
 
 /** Lets a command ask the agent about the past of the files below one directory. Not thread-safe. */

@@ -1,6 +1,17 @@
 /**
- * Shows users the past of their own files, for {@code archive log}, {@code deleted} and {@code undelete} when no store
- * is given. Commands use {@link org.scoutfs.archive.past.HistoryQuestions}, and the agent uses
+ * Restores a state of the catalog as a volume, or as a tree of files. {@link org.scoutfs.archive.past.RestoreStores}
+ * finds all stores, starting from one of them. A {@link org.scoutfs.archive.past.RestorePlan} says which contents each
+ * file gets. {@link org.scoutfs.archive.past.VolumeFromStore} creates a volume from the plan, and
+ * {@link org.scoutfs.archive.past.Handover} makes that volume the owner of the stores. Only the handover writes to a
+ * store, and a drill skips it.
+ *
+ * <p>A file whose contents are in a missing store keeps its size and its records, and stays offline. The contents that
+ * a retired store had are found through the lists in its heir.
+ *
+ * <h2>The past of users</h2>
+ *
+ * <p>Shows users the past of their own files, for {@code archive log}, {@code deleted} and {@code undelete} when no
+ * store is given. Commands use {@link org.scoutfs.archive.past.HistoryQuestions}, and the agent uses
  * {@link org.scoutfs.archive.past.HistoryAnswers}. The agent only reads. The command writes, with the user's rights and
  * quota.
  *

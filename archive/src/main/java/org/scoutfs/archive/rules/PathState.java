@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.scoutfs.archive.store.Digests;
+import org.scoutfs.archive.Digests;
 
 /**
  * How far the path of a directory matches the path of each rule. Files below two directories with equal states get the

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;

@@ -1,9 +1,34 @@
 /**
- * What an agent knows about a shortage of space on the data device (docs/dev/archive-store.md#space).
+ * Staging: writes the contents of released files from a store back into the volume.
  *
- * <p>Mounts and agents communicate through marks of the root directory, which {@code SpaceMarks} reads and writes.
- * {@code Pressure} holds what was last read, for the threads that archive, release and stage. It also collects how much
- * room this agent's own staging needs.
+ * <pre>
+ *   programs that wait    ProgramRecalls     ┐                         SmallStaging: many small files with one call
+ *   requests of users     RequestedRecalls   ├─ RecallQueue ─ Recaller
+ *   a command             BulkStage          ┘                         StageJob: any file, a slice at a time
+ * </pre>
+ *
+ * <p>The three classes on the left only find the files and handle their results. The {@code RecallQueue} decides what
+ * runs when, with lanes for each store, and when a file is retried. A store whose media have to be loaded has its own
+ * {@code RecallLane}. Only one agent has the drives of such a store, so the others reach it through
+ * {@code LoadRequests}.
+ *
+ * <p>A batch takes only files that are small, wholly offline and archived at their present data version, and the volume
+ * checks each data version. Batches and jobs read in the same way, so a cold copy or a store that is down is the result
+ * for a file in either. A file gets a {@code StageJob} after its batch only if the volume has not taken it, or if its
+ * copies are damaged: only a job looks at the present records, and so may find that a file is lost. A request ends only
+ * when the contents are durable, or after its failure mark was set.
+ *
+ * <h2>Releasing</h2>
+ *
+ * <p>Releasing: frees the space on the data device of files whose copies are durable and sound.
+ *
+ * <p>{@code OnlineFiles}, {@code ReleaseRequests} and {@code NamedReleases} find the candidates. Every release goes
+ * through {@code Releaser}, and every file must have enough {@code LastingCopies} and pass {@code CopyCheck}. The same
+ * holds for the {@code ReadParts} of files that programs are still reading.
+ *
+ * <p>A {@code CopyCheck} covers a batch of files, and gives a finding for each copy. {@code CheckResults} reports the
+ * findings in the turn of each file. A file is freed only if each of its copies has the finding that it is safe, or if
+ * an administrator has named a file that differs from its sound copies.
  */
 @NullMarked
 package org.scoutfs.archive.space;

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.libc.NameText;
 
 /**

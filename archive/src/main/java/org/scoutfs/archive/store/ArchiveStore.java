@@ -22,17 +22,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.age.Keyring;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.KeptVersions;
-import org.scoutfs.archive.storage.LockOwner;
-import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.transfer.StoreLink;
-import org.scoutfs.archive.transfer.StoreLinks;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.KeptVersions;
+import org.scoutfs.archive.backend.Keyring;
+import org.scoutfs.archive.backend.LockOwner;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StoreLink;
+import org.scoutfs.archive.backend.StoreLinks;
+import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.common.value.PastedText;
+import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
 /**
@@ -256,6 +258,11 @@ public final class ArchiveStore implements AutoCloseable {
     /** Returns the storage that has the catalog and the table. Call {@link #raiseVersion} before you write to it. */
     public ObjectStorage catalogStorage() {
         return former != null && header.version() < VERSION ? former : storage;
+    }
+
+    /** Opens this store's copy of the catalog. */
+    public Catalog catalog(Host host) {
+        return new Catalog(catalogStorage(), host.random()::nextLong);
     }
 
     /** Throws if a write that was decided earlier must no longer be made. */

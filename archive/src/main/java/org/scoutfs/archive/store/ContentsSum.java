@@ -2,6 +2,7 @@ package org.scoutfs.archive.store;
 
 import java.lang.foreign.MemorySegment;
 import java.security.MessageDigest;
+import org.scoutfs.archive.Digests;
 
 /** Computes the plain SHA-256 of a file, as sha256sum prints it: holes count as zeros. Not thread-safe. */
 public final class ContentsSum {

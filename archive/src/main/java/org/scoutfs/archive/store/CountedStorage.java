@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.LockOwner;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.transfer.StoreLink;
-import org.scoutfs.archive.transfer.StoreLinks;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.LockOwner;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StoreLink;
+import org.scoutfs.archive.backend.StoreLinks;
 
 /**
  * Wraps a storage: counts its calls in a {@link StoreActivity}, and transfers contents over the store's links. It puts

@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import org.scoutfs.archive.Digests;
 
 /**
  * The blocks of 4 KiB in a part that are not all zeros. An object of the form {@link ObjectFooter.Form#BLOCKS} stores a

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.age.AgeChunks;
-import org.scoutfs.archive.age.AgeKey;
-import org.scoutfs.archive.age.AgeWriter;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.LockOwner;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.backend.AgeChunks;
+import org.scoutfs.archive.backend.AgeKey;
+import org.scoutfs.archive.backend.AgeWriter;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.LockOwner;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StoreLink;
 
 /**
  * Keeps the objects of a store as age files. Callers see the lengths and offsets of the plain bytes. Thread-safe.

@@ -3,7 +3,7 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.util.List;
 import java.util.ServiceLoader;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /** Knows the stores of earlier versions. It is implemented outside this package, and is loaded as a service. */
 public interface FormerVersions {

@@ -3,8 +3,8 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /** Decides how the contents of files are arranged in a storage. Thread-safe. */
 public interface Layout {
@@ -36,7 +36,7 @@ public interface Layout {
     /**
      * Checks that the medium that holds a copy is reliable.
      *
-     * @throws org.scoutfs.archive.storage.RejectedObjectException if the medium must not hold the only copy of a file
+     * @throws org.scoutfs.archive.backend.RejectedObjectException if the medium must not hold the only copy of a file
      */
     default void requireTrusted(CopyLocation location) throws IOException {}
 

@@ -1,6 +1,6 @@
 package org.scoutfs.archive.store;
 
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * The layout of tape stores, which is implemented outside this package, and is loaded as a service. It also implements

@@ -6,10 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.age.Keyring;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.PrivateFiles;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.Keyring;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.PrivateFiles;
 import org.scoutfs.common.value.PastedText;
 import org.scoutfs.libc.NameText;
 

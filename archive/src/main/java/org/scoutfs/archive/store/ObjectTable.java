@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.SequencedMap;
+import org.scoutfs.archive.Digests;
 
 /** Builds the table of checksums that would end an object, for a layout that keeps the checksums elsewhere. */
 public final class ObjectTable {

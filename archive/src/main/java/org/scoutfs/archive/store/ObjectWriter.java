@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 
 /** Writes one object, part by part. Closing it before {@link #finish} discards the object. Not thread-safe. */

@@ -12,9 +12,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.Digests;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * The index that lists the objects in a pack. It follows the objects, and is little-endian. The last 48 bytes of a pack
@@ -73,7 +74,7 @@ public final class PackIndex {
      * pack's index if that is sound, otherwise the pack itself.
      *
      * @throws DamagedObjectException if there is no sound index
-     * @throws org.scoutfs.archive.storage.ColdObjectException if the pack is cold and its index has no sound copy
+     * @throws org.scoutfs.archive.backend.ColdObjectException if the pack is cold and its index has no sound copy
      */
     public static List<CopyLocation> read(ObjectStorage storage, ObjectStorage.Info pack) throws IOException {
         TableCopy copy = TableCopy.read(storage, pack.name());

@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * Finds a copy in a packed store by inode number and data version alone, for an administrator who vouches for it. This

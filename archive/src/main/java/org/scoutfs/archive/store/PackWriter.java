@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.Digests;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.format.Timespec;
 
 /**

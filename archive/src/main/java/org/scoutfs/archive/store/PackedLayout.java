@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.RejectedObjectException;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.RejectedObjectException;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 
 /**

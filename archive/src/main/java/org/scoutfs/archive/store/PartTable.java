@@ -3,6 +3,7 @@ package org.scoutfs.archive.store;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.store.ObjectFooter.Form;
 
 /**

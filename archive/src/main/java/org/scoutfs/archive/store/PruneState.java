@@ -2,7 +2,8 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.Fields;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.error.Counted;
 

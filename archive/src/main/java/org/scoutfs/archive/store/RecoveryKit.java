@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * The two objects with which a store can be read without this program: the description of its formats, and a reader in

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.common.value.ByteSizes;
 
 /**

@@ -1,6 +1,6 @@
 package org.scoutfs.archive.store;
 
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.backend.ObjectException;
 
 /**
  * A cold object has the length with which it was written, but the server reports another checksum. Copying it to

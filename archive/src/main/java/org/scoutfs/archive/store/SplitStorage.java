@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.LockOwner;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.LockOwner;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StoreLink;
 
 /**
  * A storage that keeps control data in one place and contents in another. The place for contents may be one that

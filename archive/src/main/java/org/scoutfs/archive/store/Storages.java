@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.util.regex.Pattern;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
-import org.scoutfs.archive.storage.StorageKind;
-import org.scoutfs.archive.storage.StorageKinds;
-import org.scoutfs.archive.storage.StorageOptions;
-import org.scoutfs.archive.storage.s3.S3Options;
-import org.scoutfs.archive.transfer.MemoryBudget;
-import org.scoutfs.archive.transfer.StoreLinks;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.MemoryBudget;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StorageKind;
+import org.scoutfs.archive.backend.StorageKinds;
+import org.scoutfs.archive.backend.StorageOptions;
+import org.scoutfs.archive.backend.StoreLinks;
+import org.scoutfs.archive.backend.s3.S3Options;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
@@ -66,14 +66,9 @@ public final class Storages {
         }
     }
 
-    /** Returns a remote place without its options and trailing slashes. Returns a directory unchanged. */
-    public static String withoutOptions(String place) {
-        return isRemote(place) ? place.split("\\?", 2)[0].replaceFirst("(?<![:/])/+$", "") : place;
-    }
-
     /** Returns where an object of a place is, for messages. */
     public static String where(String place, Object name) {
-        return withoutOptions(place) + "/" + name;
+        return StorageKinds.withoutOptions(place) + "/" + name;
     }
 
     /** Opens a store, also one whose contents are in another place. */

@@ -10,7 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
-import org.scoutfs.archive.storage.PrivateFiles;
+import org.scoutfs.archive.backend.PrivateFiles;
 import org.scoutfs.libc.NameText;
 
 /**

@@ -17,9 +17,10 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.age.Keyring;
-import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.Keyring;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.common.value.PastedText;
 
 /**
@@ -91,7 +92,7 @@ record StoreHeader(
     ObjectStorage objectsIn(ObjectStorage storage, Keyring keys) throws IOException {
         return key.isEmpty()
                 ? storage
-                : new EncryptedStorage(storage, keys.find(key, Storages.withoutOptions(storage.location())), id);
+                : new EncryptedStorage(storage, keys.find(key, StorageKinds.withoutOptions(storage.location())), id);
     }
 
     boolean isOfSameStore(StoreHeader other) {

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * The stamps in a store: small objects {@code stamps/NUMBER.TOKEN}, of which the volume names the latest. A copy of the

@@ -6,9 +6,10 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.transfer.Ahead;
-import org.scoutfs.archive.transfer.StoreLink;
+import org.scoutfs.archive.Digests;
+import org.scoutfs.archive.backend.Ahead;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.StoreLink;
 
 /** An open object whose table of checksums has been verified. Not thread-safe. */
 public final class StoredObject implements PartSource, AutoCloseable {

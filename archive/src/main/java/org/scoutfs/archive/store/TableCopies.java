@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * Rewrites the separate {@linkplain TableCopy copies of the checksum tables} of objects, if they are lost or no longer

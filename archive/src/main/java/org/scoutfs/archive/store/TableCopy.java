@@ -9,9 +9,10 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ColdObjectException;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.Digests;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /**
  * The object {@code tables/NAME}, which describes a pack or another object so that it need not be read, and is never

@@ -1,6 +1,6 @@
 package org.scoutfs.archive.store;
 
-import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.backend.ColdObjectException;
 
 /**
  * A copy is on a medium that is not in one of the caller's drives. Only the agent on the host with the drives reads

@@ -1,7 +1,7 @@
 package org.scoutfs.archive.store;
 
 import java.io.IOException;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.error.Reason;
 
 /**

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.Fields;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.common.output.Amounts;
 
 /**

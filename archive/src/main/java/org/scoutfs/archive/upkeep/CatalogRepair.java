@@ -15,13 +15,13 @@ import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.record.CatalogMark;
-import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.record.Ownership;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.History;
+import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -53,7 +53,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
 
     private long run(Depth depth, boolean repair, boolean mayLag) throws FsException, IOException {
         context.log().progress("verifying the catalog");
-        Catalog own = Catalog.of(store, context.stores().host());
+        Catalog own = store.catalog(context.stores().host());
         CatalogCopier copier = new CatalogCopier(own);
         Set<CatalogState> kept = keptStates();
         List<CatalogState> all = own.allStates();
@@ -144,7 +144,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         List<Catalog> following = new ArrayList<>();
         for (ArchiveStore other : past.stores()) {
             if (other.id() != store.id() && History.whyBroken(context.volume(), other) == null) {
-                following.add(Catalog.of(other, context.stores().host()));
+                following.add(other.catalog(context.stores().host()));
             }
         }
         return following;

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.files.FileStatus;
-import org.scoutfs.archive.files.FileStatuses;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.rules.FileStatus;
+import org.scoutfs.archive.rules.FileStatuses;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.error.FsException;
 
 /** Finds the files that lack a copy which their rule wants. It goes by their records, and asks no store. */

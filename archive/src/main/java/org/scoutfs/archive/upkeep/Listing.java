@@ -2,8 +2,8 @@ package org.scoutfs.archive.upkeep;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.segment.SortedLines;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.SortedLines;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.error.FsException;
 
 /** A snapshot of the objects in folders of a storage, sorted by name. Not thread-safe. */

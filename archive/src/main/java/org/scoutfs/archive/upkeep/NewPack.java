@@ -5,14 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.Checked;
-import org.scoutfs.archive.pool.CopyAccess;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.storage.ColdObjectException;
+import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Checked;
+import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.error.Reason;
 
 /**

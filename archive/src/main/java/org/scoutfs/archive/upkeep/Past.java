@@ -19,20 +19,19 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.LocalTimes;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.LaterFormatException;
+import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.catalog.StateWalk;
-import org.scoutfs.archive.gate.Witness;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.CatalogMark;
-import org.scoutfs.archive.report.LocalTimes;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.LaterFormatException;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogInode;
@@ -104,7 +103,7 @@ public final class Past {
         for (ArchiveStore store : stores.stream()
                 .sorted(Comparator.comparing(one -> one.storage().isRemote()))
                 .toList()) {
-            catalogs.add(Catalog.of(store, host));
+            catalogs.add(store.catalog(host));
             Map<CatalogState, Long> own = catalogs.getLast().storedTimes();
             own.forEach((state, seconds) -> stored.merge(state, seconds, Math::min));
             own.keySet().stream()

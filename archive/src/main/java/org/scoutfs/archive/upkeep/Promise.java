@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KeepPast;
+import org.scoutfs.archive.store.ArchiveSettings;
+import org.scoutfs.archive.store.KeepPast;
 
 /** Says what a store does about a want. */
 @FunctionalInterface

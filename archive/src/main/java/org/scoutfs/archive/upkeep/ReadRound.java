@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.pool.ArchiveContext;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.RewriteLimit;
 import org.scoutfs.archive.store.VerifyState;

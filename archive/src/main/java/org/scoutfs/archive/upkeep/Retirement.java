@@ -8,32 +8,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.LocalTimes;
+import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.files.FileStatuses;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KeepPast;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.pool.Timeouts;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.CatalogMark;
-import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.record.Ownership;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.report.LocalTimes;
-import org.scoutfs.archive.restore.Handover;
-import org.scoutfs.archive.roster.Role;
-import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.hosts.Role;
+import org.scoutfs.archive.hosts.Roster;
+import org.scoutfs.archive.past.Handover;
+import org.scoutfs.archive.rules.FileStatuses;
 import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.store.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.History;
+import org.scoutfs.archive.store.KeepPast;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.ObjectName;
+import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.store.Table;
+import org.scoutfs.archive.store.Timeouts;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.upkeep.Promise.Duty;
 import org.scoutfs.archive.upkeep.Rows.Row;
@@ -139,8 +138,8 @@ public final class Retirement {
     /** An agent may write states into the store for as long as the volume owns it. */
     private void copyLastStates() throws FsException, IOException {
         Host host = context.stores().host();
-        new CatalogCopier(Catalog.of(heir, host))
-                .catchUp(List.of(Catalog.of(store, host)), CatalogMark.dropped(volume, heir), log::problem);
+        new CatalogCopier(heir.catalog(host))
+                .catchUp(List.of(store.catalog(host)), CatalogMark.dropped(volume, heir), log::problem);
     }
 
     /** A store that is only lent to the volume has none of its states, but one that awaits its adoption may. */
@@ -317,7 +316,7 @@ public final class Retirement {
     /** Returns the earliest known Unix time at which the store was in use. Prune may have removed its first states. */
     private long usedSince(long now) throws FsException, IOException {
         long since = now;
-        for (CatalogState state : Catalog.of(store, context.stores().host()).allStates()) {
+        for (CatalogState state : store.catalog(context.stores().host()).allStates()) {
             since = state.history().store() == store.id() ? Math.min(since, state.unixSeconds()) : since;
         }
         VerifyState verified = VerifyState.read(store.storage());

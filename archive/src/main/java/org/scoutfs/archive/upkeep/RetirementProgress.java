@@ -1,8 +1,7 @@
 package org.scoutfs.archive.upkeep;
 
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.report.JobProgress;
-import org.scoutfs.archive.status.StoreMarks;
+import org.scoutfs.archive.JobProgress;
+import org.scoutfs.archive.hosts.ArchiveContext;
 
 /** Shows what a retirement is doing, on its terminal or in its log, and in the status of all hosts. Not thread-safe. */
 final class RetirementProgress implements AutoCloseable {

@@ -10,16 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.scoutfs.archive.catalog.Catalog;
+import org.scoutfs.archive.JobProgress;
+import org.scoutfs.archive.backend.Leftovers;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.gate.Gate;
-import org.scoutfs.archive.gate.Witness;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.report.JobProgress;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.Leftovers;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.catalog.Segment;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FormerVersions;
@@ -118,7 +115,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     /** Returns false if the store has refused the note of the dropped states. */
     private boolean sweepStates() throws FsException, IOException {
         Set<CatalogState> own =
-                new HashSet<>(Catalog.of(store, context.stores().host()).allStates());
+                new HashSet<>(store.catalog(context.stores().host()).allStates());
         for (CatalogState state : plan.past().spareAmong(own, plan.statesCutOff())) {
             // A state that this store has yet to copy is dropped too, or it would come without its contents.
             if (own.contains(state) || !plan.past().isDropped(state)) {

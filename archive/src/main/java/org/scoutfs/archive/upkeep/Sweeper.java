@@ -2,7 +2,7 @@ package org.scoutfs.archive.upkeep;
 
 import java.io.IOException;
 import java.util.List;
-import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 

@@ -3,7 +3,7 @@ package org.scoutfs.archive.upkeep;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveRecord;
 
 /**
  * A record that a file or a kept state has.

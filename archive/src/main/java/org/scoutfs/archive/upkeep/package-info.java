@@ -15,11 +15,21 @@
  * </pre>
  *
  * <p>Only prune takes locks, because all else only adds objects. Each of its deletions has to pass
- * {@link org.scoutfs.archive.gate.Gate}, which believes nothing of the join. The volume is synced before a deletion, so
- * that a power failure cannot revive a record that prune saw as gone.
+ * {@link org.scoutfs.archive.upkeep.Gate}, which believes nothing of the join. The volume is synced before a deletion,
+ * so that a power failure cannot revive a record that prune saw as gone.
  *
  * <p>Wants and rows are sorted in temporary files, about 300 bytes for each copy. One thread makes all decisions. Time
  * and randomness come from the host.
+ *
+ * <h2>The gate</h2>
+ *
+ * <p>The second witness for all that destroys states and contents (docs/dev/decisions/0060-a-second-witness.md).
+ *
+ * <p>Prune and repack decide from the side of files and states what is wanted. This package asks from the other side:
+ * an object or a cartridge says which inodes and data versions it holds, and {@link org.scoutfs.archive.upkeep.Witness}
+ * says whether a file or the past still wants one. It computes its own cut-off, and reads states as a restore does. It
+ * repeats rules of the join on purpose, and must not use it: {@code AppFloorsTest} checks that, and that no contents
+ * are destroyed in any other way.
  */
 @NullMarked
 package org.scoutfs.archive.upkeep;

@@ -3,7 +3,6 @@ package org.scoutfs.archive.volume;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.scoutfs.archive.catalog.VolumeChanges;
 import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.catalog.CommittedCatalog;
 import org.scoutfs.catalog.NamelessFile;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ProcessIdentity;
+import org.scoutfs.archive.backend.ProcessIdentity;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileRequest;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ProcessIdentity;
+import org.scoutfs.archive.backend.ProcessIdentity;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileRequest;
 import org.scoutfs.bulk.NewRecord;

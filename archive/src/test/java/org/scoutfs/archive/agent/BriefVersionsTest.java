@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.agent.CatalogSite.Fault;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.rules.StoredRules;
+import org.scoutfs.archive.store.ArchiveRecord;
+import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.catalog.CatalogInode;
 

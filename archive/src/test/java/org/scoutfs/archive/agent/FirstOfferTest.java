@@ -1,8 +1,8 @@
 package org.scoutfs.archive.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.pool.StoresFixture.A;
-import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.store.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.B;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.scoutfs.archive.pool.Setting;
-import org.scoutfs.archive.pool.StoresFixture;
-import org.scoutfs.archive.space.SpaceMarks;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.store.Setting;
+import org.scoutfs.archive.store.StoresFixture;
+import org.scoutfs.archive.volume.SpaceMarks;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.SpaceOffer;
 

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.agent.CatalogSite.Fault;
-import org.scoutfs.archive.ask.Answerer.Refusal;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.restore.Handover;
+import org.scoutfs.archive.past.Handover;
+import org.scoutfs.archive.store.History;
+import org.scoutfs.archive.volume.Answerer.Refusal;
 import org.scoutfs.format.RepairMark;
 import org.scoutfs.host.Simulation;
 

@@ -22,18 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.agent.CatalogSite.Fault;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.catalog.Segment;
 import org.scoutfs.archive.catalog.StateObjects;
-import org.scoutfs.archive.record.CatalogMark;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.restore.ContentsChoice;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.past.ContentsChoice;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.libc.NameText;
 
 /** All stores get the same states, whichever of them is written. */

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
-import org.scoutfs.archive.release.ReleasePolicy;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.space.ReleasePolicy;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.format.IndexMark;
 

@@ -1,16 +1,16 @@
 package org.scoutfs.archive.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.A;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.pool.StoresFixture;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoresFixture;
 
 @Tag("slow")
 class StoreVersionTest {

@@ -13,8 +13,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.segment.Segment;
-import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.error.FsException;
 
 /** Killed agents, damaged objects, agents that should not work at once. */

@@ -2,7 +2,7 @@ package org.scoutfs.archive.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.A;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.io.IOException;
@@ -20,10 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestUpkeep;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.StoresFixture;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.rules.RuledVolume;
-import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.store.StoresFixture;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogSource;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /** Objects in memory. It can stop to work after some calls, as for a process that is killed then. */
 public final class MemoryStorage implements ObjectStorage {

@@ -1,7 +1,6 @@
 package org.scoutfs.archive.catalog;
 
 import java.util.List;
-import org.scoutfs.archive.segment.Segment;
 import org.scoutfs.catalog.CatalogSource;
 
 /** A fault that {@code ArchiveMistakesTest} plants: inodes that no entry leads to count as existing. */

@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.space.Releaser;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.space.Releaser;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.MemoryBudget;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.StoreLinks;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StoredObject;
-import org.scoutfs.archive.transfer.MemoryBudget;
-import org.scoutfs.archive.transfer.StoreLinks;
 
 /** A full pack is completed while the next one is filled. */
 @Tag("slow")

@@ -1,8 +1,8 @@
 package org.scoutfs.archive.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.pool.StoresFixture.A;
-import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.store.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.B;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.pool.StoresFixture;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.StorePosition;
+import org.scoutfs.archive.store.StoresFixture;
 
 /** A new store, in which each object takes 20 seconds. */
 class OldWorkTest {

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
-import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.report.AgentCount;
+import org.scoutfs.archive.space.Releaser;
 
 /**
  * Small files share objects, and are treated the same on mounts that take many with one call and on those that do not.

@@ -17,23 +17,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.age.Keyring;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.Keyring;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.BatchReader;
-import org.scoutfs.archive.pool.Copy;
-import org.scoutfs.archive.pool.CopyAccess;
-import org.scoutfs.archive.pool.CopyReader;
-import org.scoutfs.archive.pool.Read;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.restore.ContentsChoice;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectException;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.past.ContentsChoice;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.BatchReader;
 import org.scoutfs.archive.store.ContentsSum;
+import org.scoutfs.archive.store.Copy;
+import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.CopyReader;
+import org.scoutfs.archive.store.Read;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -98,7 +98,7 @@ record FrozenStore(String site, Path top, Path root) {
     static SortedMap<CatalogState, Map<String, String>> read(ArchiveStore store) throws Exception {
         SortedMap<CatalogState, Map<String, String>> states = new TreeMap<>();
         try (Host host = Host.system()) {
-            Catalog catalog = Catalog.of(store, host);
+            Catalog catalog = store.catalog(host);
             assertThat(catalog.missing()).isEmpty();
             Reader reader = new Reader(store, StoreSet.of(List.of(store), host), new HashMap<>());
             for (CatalogState state : catalog.allStates()) {

@@ -1,8 +1,8 @@
 package org.scoutfs.archive.past;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.pool.StoresFixture.A;
-import static org.scoutfs.archive.pool.StoresFixture.B;
+import static org.scoutfs.archive.store.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.B;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.nio.file.Path;
@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.ask.Answerer;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.StoresFixture;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.store.StoresFixture;
 import org.scoutfs.archive.upkeep.Retirement;
+import org.scoutfs.archive.volume.Answerer;
 import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.vfs.Vfs;

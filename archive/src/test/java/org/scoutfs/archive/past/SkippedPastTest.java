@@ -1,7 +1,7 @@
 package org.scoutfs.archive.past;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.pool.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.A;
 import static org.scoutfs.archive.volume.EmbeddedVolume.CALLER;
 
 import java.lang.reflect.Proxy;
@@ -24,9 +24,8 @@ import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.catalog.RemovalIndex;
 import org.scoutfs.archive.catalog.RemovalIndexer;
 import org.scoutfs.archive.catalog.TestCatalogs;
-import org.scoutfs.archive.pool.StoresFixture;
-import org.scoutfs.archive.restore.ContentsChoice;
 import org.scoutfs.archive.rules.RuledVolume;
+import org.scoutfs.archive.store.StoresFixture;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.error.Errno;

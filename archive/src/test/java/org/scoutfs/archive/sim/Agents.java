@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.release.ReleasePolicy;
-import org.scoutfs.archive.tape.agent.TapeWork;
+import org.scoutfs.archive.space.ReleasePolicy;
+import org.scoutfs.archive.tape.TapeWork;
 import org.scoutfs.error.FsException;
 
 /** The real {@link Agent} on each host of a volume. */

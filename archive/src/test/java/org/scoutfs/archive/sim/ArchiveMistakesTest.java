@@ -31,20 +31,20 @@ class ArchiveMistakesTest {
                 leftOut(
                         3,
                         "a store through a mapping loses the offline blocks",
-                        "record/OfflineContents.of",
+                        "store/OfflineContents.of",
                         "parse",
                         "cannot be read|errno 5|all files are in|something else released"),
                 leftOut(
                         147,
                         "a volume that went back to snapshots is not noticed",
-                        "record/History.begin",
+                        "store/History.begin",
                         "whyBroken",
                         "none of the trees|all files are in|everything is archived|is current",
                         Feature.SNAPSHOTS),
                 replaced(
                         2,
                         "a restore guesses by number, version and size",
-                        "restore/ContentsChoice.copies",
+                        "past/ContentsChoice.copies",
                         "of",
                         "never had|guesses",
                         "sim/GuessedRecords",
@@ -66,14 +66,14 @@ class ArchiveMistakesTest {
                 leftOut(
                         4,
                         "a restore does not name the files that it leaves empty",
-                        "restore/VolumeFromStore.finish",
+                        "past/VolumeFromStore.finish",
                         "list",
                         "lists it as null",
                         Feature.RESTORES),
                 leftOut(
                         32,
                         "a restore takes the first catalog, however old",
-                        "pool/Catalogs.use",
+                        "past/Catalogs.use",
                         "sort",
                         "has the newer",
                         Feature.RESTORES,
@@ -88,7 +88,7 @@ class ArchiveMistakesTest {
                 Arguments.of(
                         new Mistake(
                                 "release does not read the copy back",
-                                "archive/release/CopyCheck.isOpened",
+                                "archive/space/CopyCheck.isOpened",
                                 "cold",
                                 Edit.TRUE),
                         "has a damaged copy",
@@ -126,7 +126,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         24,
                         "a pinned file is released",
-                        "release/Holds.held",
+                        "space/Holds.held",
                         "pinnedUntil",
                         "it is pinned",
                         Feature.WISHES),
@@ -147,7 +147,7 @@ class ArchiveMistakesTest {
                 leftOut(
                         3,
                         "stage requests are not served",
-                        "stage/RequestedRecalls.readWindow",
+                        "space/RequestedRecalls.readWindow",
                         "request",
                         "its users ask for",
                         Feature.WISHES));
@@ -189,7 +189,7 @@ class ArchiveMistakesTest {
     void aPruneThatOverlooksThePastIsFound() throws Exception {
         List<Mistake> mistakes = List.of(
                 new Mistake("the states want nothing", "archive/upkeep/Past$Reader.inode", "add", Edit.LEFT_OUT),
-                new Mistake("there is no gate", "archive/gate/Gate.examine", "holdsCopies", Edit.LEFT_OUT));
+                new Mistake("there is no gate", "archive/upkeep/Gate.examine", "holdsCopies", Edit.LEFT_OUT));
         SeedRange.requireFinding(mistakes, dir, "has lost|which is gone", 13, Set.of(Feature.PRUNE));
     }
 }

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.scoutfs.archive.TestKeys;
-import org.scoutfs.archive.pool.KnownStore;
+import org.scoutfs.archive.store.KnownStore;
 
 /** Runs one seed. */
 final class ArchiveSimulation {

@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.report.LocalTimes;
 
 /** Checks that each line in which verify or retire reports damage has a cause of its own. */
 final class DamageReport {

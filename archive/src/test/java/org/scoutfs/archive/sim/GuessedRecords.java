@@ -2,8 +2,8 @@ package org.scoutfs.archive.sim;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.StoredObject;

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.roster.Roster;
-import org.scoutfs.archive.roster.Stamp;
-import org.scoutfs.archive.roster.StoreView;
+import org.scoutfs.archive.hosts.Roster;
+import org.scoutfs.archive.hosts.Stamp;
+import org.scoutfs.archive.hosts.StoreView;
 import org.scoutfs.archive.store.StoreStamps;
 import org.scoutfs.host.Simulation;
 

@@ -1,9 +1,9 @@
 package org.scoutfs.archive.sim;
 
 import java.util.concurrent.TimeUnit;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KeepPast;
-import org.scoutfs.archive.pool.Setting;
+import org.scoutfs.archive.store.ArchiveSettings;
+import org.scoutfs.archive.store.KeepPast;
+import org.scoutfs.archive.store.Setting;
 import org.scoutfs.archive.upkeep.Prune;
 
 /**

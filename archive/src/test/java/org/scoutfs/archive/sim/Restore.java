@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.Catalogs;
-import org.scoutfs.archive.pool.StoreOpener;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.restore.Handover;
-import org.scoutfs.archive.restore.Outcome;
-import org.scoutfs.archive.restore.RestorePlan;
-import org.scoutfs.archive.restore.RestoreStores;
-import org.scoutfs.archive.restore.VolumeFromStore;
+import org.scoutfs.archive.past.Catalogs;
+import org.scoutfs.archive.past.Handover;
+import org.scoutfs.archive.past.Outcome;
+import org.scoutfs.archive.past.RestorePlan;
+import org.scoutfs.archive.past.RestoreStores;
+import org.scoutfs.archive.past.VolumeFromStore;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreOpener;
+import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
 
@@ -139,7 +139,7 @@ final class Restore {
                                 .orElseThrow(),
                         process.host());
                 List<Catalog> catalogs = stores.all().stream()
-                        .map(store -> Catalog.of(store, process.host()))
+                        .map(store -> store.catalog(process.host()))
                         .toList();
                 for (ArchiveStore store : drill ? List.<ArchiveStore>of() : stores.all()) {
                     Handover.giveToRestored(process.host(), store, state, history, catalogs, life.fsid);

@@ -6,12 +6,12 @@ import static org.scoutfs.archive.sim.SpaceFiles.MIB;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.release.ReleasePolicy;
-import org.scoutfs.archive.report.AgentCount;
 import org.scoutfs.archive.sim.SimulatedStore.Fault;
 import org.scoutfs.archive.sim.SpaceFiles.File;
+import org.scoutfs.archive.space.ReleasePolicy;
 import org.scoutfs.bulk.BulkOrder;
 
 /**

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.scoutfs.archive.TestKeys;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.record.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveRecord;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.bulk.FileFacts;
 
 /** Adds, retires and gives up stores while programs and agents run. Tape stores stay as they are. */

@@ -1,14 +1,14 @@
 package org.scoutfs.archive.sim;
 
 import java.util.List;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.report.AgentLog;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.tape.agent.JobKinds;
-import org.scoutfs.archive.tape.drives.Libraries;
-import org.scoutfs.archive.tape.jobs.JobClient;
-import org.scoutfs.archive.tape.jobs.JobReport;
-import org.scoutfs.archive.tape.jobs.JobSite;
+import org.scoutfs.archive.tape.JobClient;
+import org.scoutfs.archive.tape.JobKinds;
+import org.scoutfs.archive.tape.JobReport;
+import org.scoutfs.archive.tape.JobSite;
+import org.scoutfs.archive.tape.Libraries;
 
 /** The commands of {@code scoutfs tape}. The agent runs their jobs; without one, they do. */
 final class TapeCommands {

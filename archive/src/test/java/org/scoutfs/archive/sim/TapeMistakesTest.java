@@ -50,7 +50,7 @@ class TapeMistakesTest {
                 Arguments.of(
                         new Mistake(
                                 "repack takes needed copies for dead",
-                                "archive/tape/maintenance/NeededMembers.visit",
+                                "archive/tape/NeededMembers.visit",
                                 "contains",
                                 Edit.TRUE),
                         "the gate disagrees",

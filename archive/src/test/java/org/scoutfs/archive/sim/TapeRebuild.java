@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.NewStore;
-import org.scoutfs.archive.tape.rebuild.FromTape;
-import org.scoutfs.archive.tape.rebuild.Rebuild;
-import org.scoutfs.archive.tape.rebuild.Scope;
+import org.scoutfs.archive.tape.FromTape;
+import org.scoutfs.archive.tape.Rebuild;
+import org.scoutfs.archive.tape.Scope;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.Traffic;
-import org.scoutfs.archive.record.ArchiveRecord;
 import org.scoutfs.archive.sim.KnownTree.Node;
+import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.StoreStamps;
-import org.scoutfs.archive.tape.maintenance.Repack;
+import org.scoutfs.archive.store.Traffic;
+import org.scoutfs.archive.tape.Repack;
 import org.scoutfs.host.Simulation;
 
 /** The part of a volume's life in which programs, commands and faults come at random. */

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.MemoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.StoreStamps;
 
 /**

@@ -28,10 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.storage.Leftovers;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.Leftovers;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.format.Timespec;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.format.Timespec;
 
 /** Stores whose small files share objects. */

@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.storage.DamagedObjectException;
-import org.scoutfs.archive.transfer.MemoryBudget;
-import org.scoutfs.archive.transfer.StoreLinks;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.MemoryBudget;
+import org.scoutfs.archive.backend.StoreLinks;
 
 /** Reads an object whose parts are fetched ahead. */
 @Tag("slow")

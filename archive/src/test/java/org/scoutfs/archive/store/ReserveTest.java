@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.transfer.StoreLinks;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.StoreLinks;
 import org.scoutfs.format.Timespec;
 
 /** Contents leave the last room of a directory to control data. */

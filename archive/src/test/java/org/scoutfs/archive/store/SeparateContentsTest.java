@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestContexts;
-import org.scoutfs.archive.release.Releaser;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectException;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.space.Releaser;
 
 /** A store whose contents are in another place than its control data. */
 class SeparateContentsTest {

@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.scoutfs.archive.storage.s3.S3Options;
+import org.scoutfs.archive.backend.StorageKinds;
+import org.scoutfs.archive.backend.s3.S3Options;
 import org.scoutfs.host.Host;
 
 class StoragesTest {
@@ -23,7 +24,7 @@ class StoragesTest {
     })
     void tellsRemotePlacesAndTheirOptions(String place, boolean remote, String withoutOptions) {
         assertThat(Storages.isRemote(place)).isEqualTo(remote);
-        assertThat(Storages.withoutOptions(place)).isEqualTo(withoutOptions);
+        assertThat(StorageKinds.withoutOptions(place)).isEqualTo(withoutOptions);
         assertThat(Storages.where(place, "packs/1")).isEqualTo(withoutOptions + "/packs/1");
     }
 

@@ -28,10 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.device.Seeds;
 
 /** The table of a store, as several processes see it. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.storage.DamagedObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.device.Seeds;
 import org.scoutfs.format.Timespec;
 

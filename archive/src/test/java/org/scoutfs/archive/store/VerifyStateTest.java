@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /** A site whose rounds take 355 days, with a limit of a year. Each day reads one byte. */
 class VerifyStateTest {

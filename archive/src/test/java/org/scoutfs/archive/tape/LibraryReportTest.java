@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.store.AgentStatuses;
-import org.scoutfs.archive.tape.status.LibraryReport;
 
 class LibraryReportTest {
     @Test

@@ -9,10 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.scoutfs.archive.release.ReleasePolicy;
-import org.scoutfs.archive.release.Releaser.Outcome;
-import org.scoutfs.archive.tape.cartridges.TapePiece;
-import org.scoutfs.archive.tape.layout.TapeStores;
+import org.scoutfs.archive.space.ReleasePolicy;
+import org.scoutfs.archive.space.Releaser.Outcome;
 import org.scoutfs.tape.sim.Timing;
 
 /** A copy on tape that was never read back is never the only one. */

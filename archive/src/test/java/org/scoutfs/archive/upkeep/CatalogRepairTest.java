@@ -1,9 +1,9 @@
 package org.scoutfs.archive.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.scoutfs.archive.pool.StoresFixture.A;
-import static org.scoutfs.archive.pool.StoresFixture.B;
-import static org.scoutfs.archive.pool.StoresFixture.C;
+import static org.scoutfs.archive.store.StoresFixture.A;
+import static org.scoutfs.archive.store.StoresFixture.B;
+import static org.scoutfs.archive.store.StoresFixture.C;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,16 +22,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.StoresFixture;
-import org.scoutfs.archive.record.CatalogMark;
 import org.scoutfs.archive.rules.RuledVolume;
-import org.scoutfs.archive.storage.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.KnownStore;
+import org.scoutfs.archive.store.StoresFixture;
 
 /** Each store has all states, unless an agent is about to copy them. */
 @SuppressWarnings("NullAway.Init")

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.files.FileStatus;
-import org.scoutfs.archive.record.DamagedCopies;
-import org.scoutfs.archive.stage.BulkStage;
+import org.scoutfs.archive.rules.FileStatus;
+import org.scoutfs.archive.space.BulkStage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.DamagedCopies;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.VerifyState;
 

@@ -23,16 +23,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KnownStore;
-import org.scoutfs.archive.pool.StoreOpener;
-import org.scoutfs.archive.pool.StoreSet;
-import org.scoutfs.archive.record.DamagedCopies;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.DamageNotes;
+import org.scoutfs.archive.store.DamagedCopies;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.PackWriter;
+import org.scoutfs.archive.store.StoreOpener;
+import org.scoutfs.archive.store.StoreSet;
 
 /** The copies that only earlier states of the catalog need, with the real engine. */
 @SuppressWarnings("NullAway.Init")

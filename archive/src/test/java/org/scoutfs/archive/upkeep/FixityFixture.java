@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.SameThread;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStorage;
@@ -32,16 +33,15 @@ import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.pool.ArchiveSettings;
-import org.scoutfs.archive.pool.KeepPast;
-import org.scoutfs.archive.pool.Setting;
-import org.scoutfs.archive.record.ArchiveRecord;
-import org.scoutfs.archive.record.CatalogMark;
-import org.scoutfs.archive.record.History;
-import org.scoutfs.archive.report.AgentLog;
-import org.scoutfs.archive.stage.Staging;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.space.Staging;
+import org.scoutfs.archive.store.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CatalogMark;
+import org.scoutfs.archive.store.History;
+import org.scoutfs.archive.store.KeepPast;
+import org.scoutfs.archive.store.Setting;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.volume.CommittedChanges;
 import org.scoutfs.archive.volume.EmbeddedVolume;
@@ -215,13 +215,13 @@ final class FixityFixture implements AutoCloseable {
     void publish() throws Exception {
         volume.sync();
         CatalogMark mark = CatalogMark.follow(volume, packed, host);
-        Catalog catalog = Catalog.of(packed, host);
+        Catalog catalog = packed.catalog(host);
         plain.raiseVersion();
         try (CommittedChanges changes = Objects.requireNonNull(volume.changes());
                 CatalogKeeper keeper = TestCatalogs.keeper(catalog, mark.history(), mark.state(), changes, clock)) {
             mark.published(volume, packed.id(), Objects.requireNonNull(TestCatalogs.update(keeper), "no new state"));
         }
-        new CatalogCopier(Catalog.of(plain, host)).catchUp(List.of(catalog), new ExpectedStates(), _ -> {});
+        new CatalogCopier(plain.catalog(host)).catchUp(List.of(catalog), new ExpectedStates(), _ -> {});
     }
 
     /**

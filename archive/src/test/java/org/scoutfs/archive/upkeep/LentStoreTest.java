@@ -14,9 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.TestUpkeep;
-import org.scoutfs.archive.catalog.Catalog;
-import org.scoutfs.archive.pool.ArchiveContext;
-import org.scoutfs.archive.restore.WrittenStates;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.past.WrittenStates;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.VerifyState;
@@ -70,7 +69,7 @@ class LentStoreTest {
             assertThat(new Retirement(context, f.plain, f.packed).run().failed())
                     .as("%s", f.lines)
                     .isZero();
-            assertThat(Catalog.of(f.packed, f.host).allStates()).hasSize(1);
+            assertThat(f.packed.catalog(f.host).allStates()).hasSize(1);
         });
     }
 
@@ -80,11 +79,11 @@ class LentStoreTest {
             f.packed
                     .storage()
                     .delete(List.of(
-                            Catalog.of(f.packed, f.host).allStates().getFirst().name()));
+                            f.packed.catalog(f.host).allStates().getFirst().name()));
             f.plain
                     .storage()
                     .delete(List.of(
-                            Catalog.of(f.plain, f.host).allStates().getFirst().name()));
+                            f.plain.catalog(f.host).allStates().getFirst().name()));
             assertThat(damaged(lent, false)).as("%s", f.lines).isZero();
 
             Files.delete(TestStores.path(lent, removed));

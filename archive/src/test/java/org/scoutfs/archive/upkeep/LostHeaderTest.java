@@ -8,12 +8,12 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.record.HeaderKeeper;
-import org.scoutfs.archive.restore.Handover;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.past.Handover;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.HeaderKeeper;
 
 /** Only a place that proves to be the store gets its header back. */
 class LostHeaderTest {

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestUpkeep;
+import org.scoutfs.archive.backend.MemoryBudget;
+import org.scoutfs.archive.backend.StoreLinks;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Table;
-import org.scoutfs.archive.transfer.MemoryBudget;
-import org.scoutfs.archive.transfer.StoreLinks;
 
 /** Prunes a bucket in which each busy minute has left a small pack and a state, with several requests at once. */
 class ParallelPruneTest {

@@ -20,7 +20,7 @@ import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.HistoryId;
-import org.scoutfs.archive.segment.Segment;
+import org.scoutfs.archive.catalog.Segment;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.PruneState;
 

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AdjustableClock;
-import org.scoutfs.archive.storage.DirectoryStorage;
-import org.scoutfs.archive.storage.ObjectStorage;
+import org.scoutfs.archive.backend.DirectoryStorage;
+import org.scoutfs.archive.backend.ObjectStorage;
 
 /** A real directory with a clock of the test, cold objects, and a hook before each call. */
 final class WatchedStorage implements ObjectStorage {

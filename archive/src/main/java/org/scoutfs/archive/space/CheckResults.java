@@ -1,0 +1,202 @@
+package org.scoutfs.archive.space;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.longlong.Roaring64Bitmap;
+import org.scoutfs.archive.backend.Ahead;
+import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ListAhead;
+import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.hosts.Stamp;
+import org.scoutfs.archive.hosts.Stamps;
+import org.scoutfs.archive.rules.FileStatus;
+import org.scoutfs.archive.space.CopyCheck.Finding;
+import org.scoutfs.archive.space.Releaser.Outcome;
+import org.scoutfs.archive.space.Releaser.Result;
+import org.scoutfs.archive.store.ArchiveRecord;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Copy;
+import org.scoutfs.archive.store.DamagedCopies;
+import org.scoutfs.archive.store.RewrittenObjectException;
+import org.scoutfs.archive.store.StoreSet;
+import org.scoutfs.archive.store.UnreadableObjectException;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.error.FsException;
+
+/** Turns the findings of the {@link CopyCheck} for a file into a result and a report. Not thread-safe. */
+final class CheckResults {
+    private final ArchiveContext context;
+    private final Volume volume;
+    private final StoreSet stores;
+    private final Map<ArchiveStore, CopyCheck.Inspected> inspected = new ConcurrentHashMap<>();
+    private final Holds holds;
+    private final Refusals refusals;
+    private final boolean dryRun;
+    private volatile boolean checking;
+
+    /** The files whose last check has failed. To check them again is no progress, or writers would wait forever. */
+    private final Roaring64Bitmap failed = new Roaring64Bitmap();
+
+    CheckResults(ArchiveContext context, Holds holds, Refusals refusals, boolean dryRun) {
+        this.context = context;
+        this.volume = context.volume();
+        this.stores = context.stores();
+        this.holds = holds;
+        this.refusals = refusals;
+        this.dryRun = dryRun;
+    }
+
+    /** Whether a check is running that may lead to a release. Thread-safe. */
+    boolean isChecking() {
+        return checking;
+    }
+
+    /** Returns the check of a batch, which runs when its first finding is needed. */
+    CopyCheck of(List<FileStatus> batch, @Nullable List<VolumeFile.Range> freed) {
+        return new CopyCheck(context, inspected, batch, freed);
+    }
+
+    /**
+     * Returns a helper that checks batches in the background, before their turn comes. This optimization keeps many
+     * files in flight, and so releases them into a distant bucket eight times as fast ({@code bench/run far}).
+     */
+    Ahead<CopyCheck> ahead(List<CopyCheck> checks) {
+        return new Ahead<>(
+                stores.slowestLink(),
+                new ListAhead<>(checks, check -> dryRun || context.isStopped() ? 0 : check.bytes, CopyCheck::run));
+    }
+
+    /** Waits for the check whose turn has come, if it was started ahead. */
+    void await(Ahead<CopyCheck> ahead, int index, CopyCheck check) throws IOException {
+        checking = check.batch.stream().anyMatch(file -> !failed.contains(file.ino()));
+        try {
+            CopyCheck _ = ahead.take(index);
+        } finally {
+            checking = false;
+        }
+    }
+
+    /**
+     * Returns null if a file may be released, as far as the check has covered it; else the result that says why not.
+     */
+    @Nullable
+    Result check(FileStatus file, CopyCheck check, boolean named) throws FsException, IOException {
+        checking = !failed.contains(file.ino());
+        try {
+            Result held = holds.heldByStore(file);
+            for (ArchiveStore store : stores.all()) {
+                if (held == null && file.wanted().contains(store.id())) {
+                    held = checkCopy(file, store, check, named);
+                }
+            }
+            if (held == null) {
+                failed.removeLong(file.ino());
+            }
+            return held == null && context.isStopped() ? Result.kept(0) : held;
+        } finally {
+            checking = false;
+        }
+    }
+
+    private @Nullable Result checkCopy(FileStatus file, ArchiveStore store, CopyCheck check, boolean named)
+            throws FsException, IOException {
+        ArchiveRecord record = Objects.requireNonNull(file.current(store));
+        Copy copy = new Copy(store, record.location());
+        return switch (dryRun ? inspect(copy) : check.finding(copy)) {
+            case Finding.Safe _ -> {
+                holds.storeAnswers(store.id());
+                yield null;
+            }
+            case Finding.Differs(VolumeFile.Range bytes) -> differs(file, bytes, named);
+            case Finding.Failed(ObjectException why) -> {
+                IOException unproved = why instanceof DamagedObjectException ? whyUnproved(store, record) : null;
+                yield unproved == null ? unsound(file, store, record, why) : holds.storeDown(store.id(), unproved);
+            }
+            case Finding.Failed(IOException why) -> {
+                rethrowIfOnlyStore(why);
+                yield holds.storeDown(store.id(), why);
+            }
+            case Finding.Refused(FsException why) -> throw why;
+            case Finding.Unchecked _ -> Result.kept(0);
+        };
+    }
+
+    /** A fresh clone has the latest stamp, and lacks the later copies. Returns null if this host sees the store. */
+    private @Nullable IOException whyUnproved(ArchiveStore store, ArchiveRecord record) throws FsException {
+        try {
+            Stamps stamps = context.stamps(store);
+            Stamp last = stamps.read();
+            if (!dryRun && !last.name().isEmpty() && record.archivedSeconds() >= last.number() - 1) {
+                stamps.prove();
+            }
+            return null;
+        } catch (IOException e) {
+            return e;
+        }
+    }
+
+    /** Returns the finding of a dry run, which reads no contents. */
+    private Finding inspect(Copy copy) {
+        try {
+            stores.run(copy.store(), () -> copy.store().inspect(copy.location()));
+            return new Finding.Safe();
+        } catch (IOException e) {
+            return new Finding.Failed(e);
+        }
+    }
+
+    private Result unsound(FileStatus file, ArchiveStore store, ArchiveRecord record, ObjectException why) {
+        if (DamagedCopies.isReplaced(volume, store, record)) {
+            return Result.of(Outcome.CHANGED);
+        }
+        failed.addLong(file.ino());
+        if (!dryRun) {
+            DamagedCopies.note(volume, store, record, why);
+        }
+        if (!(why instanceof UnreadableObjectException || why instanceof RewrittenObjectException)) {
+            refusals.remember(file, new Copy(store, record.location()));
+        }
+        return refusals.refuse(file.ino(), String.valueOf(why.getMessage()), !(why instanceof DamagedObjectException));
+    }
+
+    private @Nullable Result differs(FileStatus file, VolumeFile.Range bytes, boolean named) throws FsException {
+        try (VolumeFile open = volume.open(file.ino(), Volume.Access.READ)) {
+            if (open.state().version() != file.facts().version()) {
+                return Result.of(Outcome.CHANGED);
+            }
+        }
+        String what = "bytes %d to %d on the data device are not those that were archived at this version"
+                .formatted(bytes.from(), bytes.to() - 1);
+        if (named) {
+            context.log()
+                    .problem(volume.name(file.ino()) + ": " + what
+                            + "; releasing it anyway, so the archived bytes replace them");
+            return null;
+        }
+        refusals.remember(file, null);
+        return refusals.refuse(
+                file.ino(),
+                what + ", as after a power failure or damage: to keep the bytes on the device, copy the file;"
+                        + " to get the archived bytes, run 'scoutfs archive release' on the file",
+                true);
+    }
+
+    /**
+     * Rethrows a store's failure if that is the only store, or if the thread was interrupted. With several stores, the
+     * files that do not need that store are still released.
+     */
+    void rethrowIfOnlyStore(IOException why) throws IOException {
+        if (stores.all().size() == 1
+                || why instanceof InterruptedIOException
+                        && Thread.currentThread().isInterrupted()) {
+            throw why;
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package org.scoutfs.archive.store;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.Awaited;
+import org.scoutfs.host.Host;
+
+/** Tracks whether one store answers, and how fast. Thread-safe. */
+final class StoreHealth {
+    /** A store whose calls have made no progress for this long is tried after the other stores. */
+    static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** A store whose calls have made no progress for this long counts as down. */
+    static final long HANG_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** How long after a failure a store is not probed. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The maximum number of calls in flight. It limits the threads that a hanging store can block. */
+    private static final int MAX_CALLS = 256;
+
+    private static final long SLOWEST_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * Each choice among stores lowers a store's mean read time by one part in this number, so that a slow store is
+     * retried now and then.
+     */
+    private static final int DECAY_DIVISOR = 64;
+
+    private final ArchiveStore store;
+    private final Host host;
+    private final boolean alone;
+    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicBoolean probing = new AtomicBoolean();
+
+    private volatile @Nullable IOException failure;
+    private volatile long failedNanos;
+
+    /** The mean duration of the latest reads. Updates are not atomic, because a lost measurement does no harm. */
+    private volatile long readNanos;
+
+    @GuardedBy("this")
+    private long seenProgress = -1;
+
+    @GuardedBy("this")
+    private long seenNanos;
+
+    /**
+     * Creates the tracker.
+     *
+     * @param alone whether this is the only store, so that nothing is gained by avoiding it
+     */
+    StoreHealth(ArchiveStore store, Host host, boolean alone) {
+        this.store = store;
+        this.host = host;
+        this.alone = alone;
+    }
+
+    /**
+     * Returns for how long calls have been in flight without any of them ending. The time counts from when this method
+     * first saw the stall.
+     */
+    synchronized long stalledNanos() {
+        long now = host.clock().nanoTime();
+        long progress = store.activity().progress();
+        if (progress != seenProgress || store.activity().isIdle()) {
+            seenProgress = progress;
+            seenNanos = now;
+        }
+        if (now - seenNanos >= SLOW_NANOS) {
+            // Probe the store: one long call, such as the sync of a large object, is no stall if others are answered.
+            startProbe();
+        }
+        return now - seenNanos;
+    }
+
+    /** Whether reads are slow only because of the bandwidth limit, while the store itself answers. */
+    boolean isOnlyLimited() {
+        return store.links().down().isThrottling() && stalledNanos() < SLOW_NANOS;
+    }
+
+    /**
+     * Whether to keep waiting for a slow read instead of repeating it in another store. If the store answers other
+     * calls, this host's network link may be full, and a second read would only add to the load. For a waiting program,
+     * the second read is worth that risk.
+     */
+    boolean isOnlyBusy(long waitedNanos) {
+        return isOnlyLimited()
+                || !Awaited.isNow() && waitedNanos < StoreSet.TIMEOUT_NANOS && stalledNanos() < 2 * SLOW_NANOS;
+    }
+
+    /** Whether the store has failed within the last few seconds. */
+    boolean isPaused() {
+        return failure != null && host.clock().nanoTime() - failedNanos < PAUSE_NANOS;
+    }
+
+    /**
+     * Returns why the store should be avoided now; null if it may be used, and always for the only store. A store that
+     * has failed is probed in the background.
+     */
+    @Nullable
+    IOException whyDown() {
+        return alone ? null : whyNoAnswer();
+    }
+
+    /** Returns why the store does not answer, even if it is the only store; null if it answers. */
+    @Nullable
+    IOException whyNoAnswer() {
+        IOException why = alone ? null : failure;
+        if (why != null && !isPaused()) {
+            startProbe();
+        }
+        return why == null ? whyHanging() : why;
+    }
+
+    @Nullable
+    IOException whyHanging() {
+        return stalledNanos() >= HANG_NANOS ? timeout(HANG_NANOS) : null;
+    }
+
+    private void startProbe() {
+        if (probing.compareAndSet(false, true)) {
+            host.threads().platform("archive-probe", this::probe);
+        }
+    }
+
+    private void probe() {
+        try {
+            store.checkPresent();
+            failure = null;
+        } catch (IOException e) {
+            failed(e);
+        } finally {
+            probing.set(false);
+        }
+    }
+
+    IOException timeout(long nanos) {
+        return new IOException(
+                store.location() + " has not answered for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s");
+    }
+
+    void failed(IOException why) {
+        failedNanos = host.clock().nanoTime();
+        failure = why;
+    }
+
+    void answered() {
+        failure = null;
+    }
+
+    void recordRead(long tookNanos) {
+        long before = readNanos;
+        readNanos = before == 0 ? tookNanos : (7 * before + tookNanos) / 8;
+    }
+
+    void recordSlow() {
+        readNanos = SLOWEST_NANOS;
+    }
+
+    /** Whether the store is down or stalled, or has just been found slow. */
+    boolean isSlow() {
+        return expectedNanos() >= SLOWEST_NANOS;
+    }
+
+    /** Returns the expected duration of the next read. */
+    long expectedNanos() {
+        return whyDown() != null ? Long.MAX_VALUE : stalledNanos() >= SLOW_NANOS ? SLOWEST_NANOS + 1 : readNanos;
+    }
+
+    /**
+     * Returns {@link #expectedNanos} for a choice among stores, and lowers the mean read time a little, so that a slow
+     * store is eventually retried.
+     */
+    long expectedNanosAndDecay() {
+        long expected = expectedNanos();
+        long mean = readNanos;
+        readNanos = mean - mean / DECAY_DIVISOR;
+        return expected;
+    }
+
+    /** Whether this is the only store. Its calls then run on the caller's thread. */
+    boolean isAlone() {
+        return alone;
+    }
+
+    /** Runs a call on a thread of its own. */
+    void start(Runnable call) throws IOException {
+        if (calls.incrementAndGet() > MAX_CALLS) {
+            calls.decrementAndGet();
+            throw new IOException(store.location() + " has not answered " + MAX_CALLS + " requests");
+        }
+        Runnable handedOver = Awaited.inherit(call);
+        host.threads().platform("archive-call", () -> {
+            try {
+                handedOver.run();
+            } finally {
+                calls.decrementAndGet();
+            }
+        });
+    }
+}

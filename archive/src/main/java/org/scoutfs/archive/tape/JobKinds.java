@@ -1,0 +1,31 @@
+package org.scoutfs.archive.tape;
+
+import java.io.IOException;
+import java.util.Map;
+
+/** The kinds of job that commands can request from the process that has the tape drives. */
+public final class JobKinds {
+    /** The job that writes waiting files to tape now. Only an agent can run it. */
+    public static final String WRITE = "write";
+
+    /** All kinds of job, by the names that requests use for them. */
+    public static final Map<String, TapeJob> ALL = Map.ofEntries(
+            Map.entry(LabelJob.KIND, LabelJob::run),
+            Map.entry(RebuildJob.KIND, RebuildJob::run),
+            Map.entry(CartridgeCheck.KIND, CartridgeCheck::run),
+            Map.entry(Repack.KIND, Repack::run),
+            Map.entry(CartridgeUse.OPEN, CartridgeUse::open),
+            Map.entry(CartridgeUse.CLOSE, CartridgeUse::close),
+            Map.entry(CartridgeUse.DISABLE, CartridgeUse::disable),
+            Map.entry(WRITE, _ -> {
+                throw new IOException(
+                        "no agent runs, so no file waits for tape: start it, or run 'scoutfs archive run --once'");
+            }),
+            Map.entry(Losses.LOSE, Losses::lose),
+            Map.entry(Losses.UNDO, Losses::undo),
+            Map.entry(LibraryJobs.IMPORT, LibraryJobs::importCartridges),
+            Map.entry(LibraryJobs.EXPORT, LibraryJobs::export),
+            Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain));
+
+    private JobKinds() {}
+}

@@ -1,0 +1,33 @@
+package org.scoutfs.archive.tape;
+
+import java.io.IOException;
+import java.util.List;
+import org.scoutfs.archive.agent.Outlook;
+import org.scoutfs.archive.agent.Plan;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.rules.FileStatus;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Layout;
+import org.scoutfs.archive.store.LayoutKind;
+import org.scoutfs.archive.upkeep.Sweeper;
+import org.scoutfs.error.FsException;
+
+/** The kind of store that keeps its contents on cartridges. */
+public final class TapeKind implements LayoutKind, Sweeper, Outlook {
+    @Override
+    public Layout open(ObjectStorage control, long storeId) {
+        return new TapeLayout(control, storeId);
+    }
+
+    @Override
+    public void sweep(Sweeper.Job job) throws FsException, IOException {
+        try (TapeSweep tapes = new TapeSweep(job)) {
+            tapes.run();
+        }
+    }
+
+    @Override
+    public Plan adjust(Plan plain, FileStatus file, List<ArchiveStore> stores, long nowSeconds) throws IOException {
+        return new TapeOutlook(file, plain, nowSeconds).adjust(stores);
+    }
+}

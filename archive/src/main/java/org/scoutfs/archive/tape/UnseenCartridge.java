@@ -1,0 +1,54 @@
+package org.scoutfs.archive.tape;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.scoutfs.archive.tape.CartridgeRecord.State;
+import org.scoutfs.tape.cartridge.Label;
+
+/**
+ * Records the tar files of a cartridge that a store does not know. The cartridge stays {@link State#UNSEEN} until the
+ * end of its data is reached, so nothing writes to it or erases it, and the next scan resumes after the last recorded
+ * tar file.
+ */
+public final class UnseenCartridge {
+    /** Follows the barcode in the line about a retired cartridge that is read again. */
+    public static final String TAKEN_BACK =
+            " was retired, and is taken back; it is not written until 'scoutfs tape open'";
+
+    private UnseenCartridge() {}
+
+    /**
+     * Scans a cartridge and returns its record. A record for another labelling is replaced. On a known cartridge, only
+     * what follows the recorded tar files is read.
+     *
+     * @param closed whether to close the cartridge for writing, unless it is empty
+     */
+    public static CartridgeRecord scan(TapeData data, CartridgeTurns turns, boolean closed, Consumer<String> progress)
+            throws IOException {
+        Label label = turns.label();
+        new CartridgeScan(turns, data.lastIndexed(recordOf(data, label)), _ -> {}, progress).run();
+        data.cartridges().change(label, read -> read.seen(closed));
+        return Objects.requireNonNull(data.cartridges().get(label.barcode()));
+    }
+
+    /**
+     * Returns the record for a label that was read from a cartridge. If the store has none for that label, it gets an
+     * unseen one.
+     */
+    public static CartridgeRecord recordOf(TapeData data, Label label) throws IOException {
+        CartridgeRecord before = data.cartridges().get(label.barcode());
+        if (before != null
+                && !before.is(State.UNSEEN)
+                && label.labelled().seconds() < before.label().labelled().seconds()
+                && !label.equals(before.label())) {
+            throw new IOException("it is an earlier cartridge than the one that the store has with this barcode;"
+                    + " take it out of the library");
+        }
+        if (before == null || !before.label().equals(label)) {
+            before = CartridgeRecord.of(label).with(State.UNSEEN);
+            data.cartridges().put(before);
+        }
+        return before;
+    }
+}

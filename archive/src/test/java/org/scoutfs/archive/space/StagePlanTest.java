@@ -1,0 +1,56 @@
+package org.scoutfs.archive.space;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.scoutfs.archive.space.StagePlan.Parts;
+import org.scoutfs.archive.volume.VolumeFile.Range;
+
+class StagePlanTest {
+    private static final long PART = 100;
+
+    private static StagePlan plan(Range... ranges) {
+        StagePlan plan = new StagePlan(PART);
+        for (Range range : ranges) {
+            plan.add(range);
+        }
+        return plan;
+    }
+
+    @Test
+    void rangesThatShareAPartAreOne() {
+        StagePlan plan = plan(new Range(10, 20), new Range(30, 150), new Range(190, 200), new Range(200, 201));
+        assertThat(plan.next(-1)).isEqualTo(new Parts(0, 3));
+    }
+
+    @Test
+    void goesOnFromWhatIsWaitedFor() {
+        StagePlan plan = plan(new Range(0, 300), new Range(500, 800));
+        assertThat(plan.next(650)).isEqualTo(new Parts(6, 8));
+        plan.done(new Parts(6, 7));
+        assertThat(plan.next(-1)).isEqualTo(new Parts(7, 8));
+        // not offline: as if nobody waited
+        assertThat(plan.next(400)).isEqualTo(new Parts(7, 8));
+        plan.done(new Parts(7, 8));
+        assertThat(plan.next(650)).isEqualTo(new Parts(0, 3));
+        plan.done(new Parts(0, 3));
+        assertThat(plan.next(-1)).isEqualTo(new Parts(5, 6));
+        plan.done(new Parts(5, 6));
+        assertThat(plan.isDone()).isTrue();
+        assertThat(plan.next(0)).isNull();
+    }
+
+    @Test
+    void aVeryLargeFileIsOneRange() {
+        StagePlan plan = plan(new Range(0, Long.MAX_VALUE));
+        plan.done(new Parts(5, Long.MAX_VALUE / PART));
+        assertThat(plan.next(-1)).isEqualTo(new Parts(Long.MAX_VALUE / PART, Long.MAX_VALUE / PART + 1));
+    }
+
+    @Test
+    void whatWasNotGivenCannotBeDone() {
+        StagePlan plan = plan(new Range(0, 300));
+        assertThatThrownBy(() -> plan.done(new Parts(2, 4))).isInstanceOf(IllegalArgumentException.class);
+    }
+}

@@ -5,10 +5,17 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.past.Catalogs;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.HeaderKeeper;
@@ -16,10 +23,12 @@ import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.store.Timeouts;
+import org.scoutfs.archive.tape.TapeStores;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.Failures;
+import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -30,26 +39,79 @@ import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that select the mount and the stores for a subcommand of {@code scoutfs archive}. */
+/**
+ * The options {@code -p} and {@code --store}, which select the volume and the stores of a command.
+ *
+ * <p>Without {@code -p}, the volume is that of the first operand that lies on one, and else the default of
+ * {@link VolumePath}. An operand counts if its label is PATH, FILE or DIR. It need not exist.
+ */
 public final class ArchiveTarget {
+    private static final Set<String> PATH_LABELS = Set.of("PATH", "FILE", "DIR");
+
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli sets this field before call().
     private CommandSpec spec;
 
-    @Mixin
-    private VolumePath mount = new VolumePath();
+    @Option(
+            order = HelpLayout.FIRST,
+            names = {"-p", "--path"},
+            paramLabel = "PATH",
+            description = "Name any path within the mount (default: the files named, SCOUTFS_MOUNT_PATH or the working"
+                    + " directory).")
+    private @Nullable String volume;
 
     @Mixin
     private StoreOptions stores = new StoreOptions();
 
-    String mountPath() {
-        return mount.get();
+    /** Returns a path within the mount. Only opening it shows whether a volume is there. */
+    public String mountPath() {
+        return namesVolume() ? Objects.requireNonNull(volume) : new VolumePath().get();
     }
 
-    StoreOptions stores() {
+    /** Returns whether {@code -p} or an operand names the volume. */
+    public boolean namesVolume() {
+        if (volume == null) {
+            volume = spec.commandLine().getCommandSpec().positionalParameters().stream()
+                    .filter(operand -> PATH_LABELS.contains(operand.paramLabel()))
+                    .flatMap(operand -> operand.stringValues().stream())
+                    .map(operand -> NameText.path(operand).toAbsolutePath())
+                    .flatMap(path -> Stream.of(path, path.getParent()).filter(Objects::nonNull))
+                    .map(ArchiveTarget::volumeAround)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+        }
+        return volume != null;
+    }
+
+    /** Returns the mount point of the volume that has a path or its nearest existing parent, or null. */
+    private static @Nullable String volumeAround(Path path) {
+        Path there = path;
+        while (!Files.exists(there) && there.getParent() != null) {
+            there = there.getParent();
+        }
+        String mountPoint = mountPoint(NameText.of(there));
+        if (!Files.isDirectory(NameText.path(mountPoint))) {
+            return null;
+        }
+        try (Volume _ = new MountedVolume(mountPoint)) {
+            return mountPoint;
+        } catch (FsException e) {
+            return null;
+        }
+    }
+
+    public StoreOptions stores() {
         return stores;
+    }
+
+    /** Returns whether neither a store nor a volume was named. */
+    public boolean isEmpty() {
+        return stores.isEmpty() && !namesVolume();
     }
 
     /** An open volume with its stores, some of which may be missing. */
@@ -110,6 +172,97 @@ public final class ArchiveTarget {
                 throw e;
             }
         }
+    }
+
+    /**
+     * Returns the settings of the volume; {@link ArchiveSettings#NONE} if stores were given, and no volume is needed or
+     * available to resolve them.
+     */
+    ArchiveSettings settings() throws FsException {
+        if (!namesVolume() && !stores.isEmpty() && !stores.hasNames()) {
+            return ArchiveSettings.NONE;
+        }
+        String path = mountPath();
+        ArchiveSettings settings;
+        try (Volume mounted = new MountedVolume(path)) {
+            settings = ArchiveSettings.read(mounted);
+        } catch (FsException e) {
+            if (namesVolume()) {
+                throw e;
+            }
+            if (stores.isEmpty()) {
+                throw new ParameterException(
+                        spec.commandLine(), "name a store with --store, or a mounted volume with -p");
+            }
+            return ArchiveSettings.NONE;
+        }
+        stores.forMount(path);
+        if (stores.isEmpty() && settings.ids(KnownStore.State::isUsable).isEmpty()) {
+            throw noStore(path);
+        }
+        return settings;
+    }
+
+    /** Open catalogs, with the storages that must be closed after their use. */
+    record OpenCatalogs(Catalogs catalogs, List<ObjectStorage> places) implements AutoCloseable {
+        @Override
+        public void close() {
+            places.forEach(ObjectStorage::close);
+        }
+    }
+
+    /** Opens only the catalogs of the stores, not their contents. */
+    OpenCatalogs catalogs(Host host, Consumer<String> remarks) throws FsException {
+        List<ObjectStorage> opened = new ArrayList<>();
+        ArchiveSettings settings = settings();
+        Catalogs catalogs = new Catalogs(host, remarks);
+        List<String> places = stores.isEmpty()
+                ? settings.stores().stream()
+                        .filter(store -> store.state().isUsable())
+                        .map(KnownStore::place)
+                        .toList()
+                : stores.places(settings);
+        for (String place : places) {
+            try {
+                opened.add(stores.storage(place, host));
+                ArchiveStore store =
+                        ArchiveStore.openControl(opened.getLast(), host.random().nextLong());
+                settings.requireKeyOf(store);
+                catalogs.add(store);
+            } catch (IOException e) {
+                catalogs.addFailed(place, e);
+            }
+        }
+        return new OpenCatalogs(catalogs, opened);
+    }
+
+    /** Opens the given stores, which must be tape stores, or else the tape stores of the volume. */
+    public List<ArchiveStore> openTapes(Host host) throws FsException, IOException {
+        StoreSet all = stores.open(host, settings(), false);
+        List<ArchiveStore> tapes =
+                all.all().stream().filter(TapeStores::isTapeStore).toList();
+        if (!stores.isEmpty() || tapes.isEmpty()) {
+            for (ArchiveStore store : all.requireAll().all()) {
+                if (!TapeStores.isTapeStore(store)) {
+                    all.close();
+                    throw new FsException(
+                            Errno.EINVAL,
+                            store.location() + " is not a tape store: 'scoutfs archive store add --tape' creates one");
+                }
+            }
+        }
+        all.all().stream().filter(store -> !tapes.contains(store)).forEach(ArchiveStore::close);
+        return tapes;
+    }
+
+    /** Opens a tape store like {@link #openTapes}, for a command that takes exactly one. */
+    public ArchiveStore openTape(Host host) throws FsException, IOException {
+        List<ArchiveStore> tapes = !stores.isEmpty() && stores.names().size() > 1 ? List.of() : openTapes(host);
+        if (tapes.size() != 1) {
+            tapes.forEach(ArchiveStore::close);
+            throw new ParameterException(spec.commandLine(), "name one store with --store");
+        }
+        return tapes.getFirst();
     }
 
     /**

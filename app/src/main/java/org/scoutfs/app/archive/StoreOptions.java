@@ -16,12 +16,11 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine.MissingParameterException;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The option {@code --store}, with the options for buckets. */
+/** The option {@code --store}. */
 public final class StoreOptions {
     /** How long a command waits for the other stores to open once the first one is open. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -38,8 +37,12 @@ public final class StoreOptions {
                     + " stores.")
     private List<String> stores = List.of();
 
-    @Mixin
     private S3Options buckets = new S3Options();
+
+    /** Applies the S3 options of a command that may be the first to name a bucket. */
+    public void use(S3Options given) {
+        buckets = given;
+    }
 
     /** Returns whether no store was given. */
     public boolean isEmpty() {

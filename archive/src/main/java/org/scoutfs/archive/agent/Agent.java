@@ -18,6 +18,7 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
@@ -28,7 +29,6 @@ public final class Agent {
     private static final long RETURN_MS = 1000;
     private static final long NO_STORE_MS = 5000;
     private static final long SETTINGS_MS = 2000;
-    private static final long OWNER_MS = 60_000;
     private static final long CLOSE_MS = 180_000;
 
     private final AgentStores stores;
@@ -61,6 +61,11 @@ public final class Agent {
          * @throws FsException if it must not
          */
         default void check(Volume volume, List<ArchiveStore> targets) throws FsException {}
+
+        /** Whether a service waits for stores that it cannot use at its start, instead of ending. */
+        default boolean waitsForStores(Volume volume) throws FsException {
+            return false;
+        }
     }
 
     /** How a session has ended. */
@@ -180,7 +185,7 @@ public final class Agent {
             if (options.isService() && !volume.isAlive()) {
                 return End.INCOMPLETE;
             }
-            if (!begun) {
+            if (!begun && !(options.isService() && opener.waitsForStores(volume))) {
                 throw e;
             }
             return awaitStores(e);
@@ -236,9 +241,9 @@ public final class Agent {
         report(set.missing().getLast().failure());
         RosterWork roster =
                 new RosterWork(new ArchiveContext(volume, set, log), List.of(), false, false, options, threads);
-        roster.start();
+        roster.start(List.of(settingsChore(volume, set, threads)), _ -> List.of());
         try {
-            watchSettings(volume, set, threads);
+            stores.awaitMissing(set, threads);
             threads.pause(Long.MAX_VALUE);
             threads.requireAlive();
             return threads.isOrderly() ? End.RENEWED : End.INCOMPLETE;
@@ -249,8 +254,9 @@ public final class Agent {
     }
 
     private void report(Exception noStore) {
-        if (!SessionThreads.reason(noStore).equals(reported)) {
-            reported = SessionThreads.reason(noStore);
+        String reason = noStore instanceof FsException fs ? Failures.line(fs) : Reason.of(noStore);
+        if (!reason.equals(reported)) {
+            reported = reason;
             log.problem("the agent has no store to work with, will try again: " + reported);
         }
     }
@@ -276,9 +282,9 @@ public final class Agent {
             reported = "";
             followRules(volume);
             if (options.isService()) {
-                watchSettings(volume, set, threads);
+                stores.awaitMissing(set, threads);
             }
-            boolean complete = session.run(asked);
+            boolean complete = session.run(asked, settingsChore(volume, set, threads));
             return threads.isRenewed() ? End.RENEWED : complete ? End.COMPLETE : End.INCOMPLETE;
         } catch (FsException e) {
             if (options.isService() && !volume.isAlive()) {
@@ -298,20 +304,8 @@ public final class Agent {
         }
     }
 
-    private void watchSettings(Volume volume, StoreSet set, SessionThreads threads) {
-        set.missing().forEach(store -> stores.awaitMissing(store, threads));
-        for (ArchiveStore lent : set.all()) {
-            if (lent.fsid() != volume.fsid()) {
-                threads.loop("archive-owner", "cannot read the owner of " + lent.location(), () -> {
-                    if (lent.readOwner() == volume.fsid()) {
-                        log.info(lent.location() + " belongs to this volume now");
-                        threads.renew();
-                    }
-                    return OWNER_MS;
-                });
-            }
-        }
-        threads.loop("archive-settings", "cannot read the archive settings of the volume", () -> {
+    private Chore settingsChore(Volume volume, StoreSet set, SessionThreads threads) {
+        return threads.chore("cannot read the archive settings of the volume", () -> {
             ArchiveSettings latest = ArchiveSettings.read(volume);
             if (!latest.values().equals(set.settings().values())) {
                 log.info("the archive settings of the volume have changed; the agent now uses the new ones");

@@ -25,8 +25,29 @@ public record AgentOptions(
         long pollMs,
         long catalogMs,
         boolean recalls) {
+    public static final int COPIES = 32;
+    public static final int STAGES = 64;
+    public static final int INTERVAL_SECONDS = 5;
+    public static final int POLL_MS = 100;
+    public static final int CATALOG_SECONDS = 60;
+
+    /** Returns the options of a service that was given none. */
+    public static AgentOptions defaults(String path, boolean stageOnly) {
+        return new AgentOptions(
+                path,
+                stageOnly,
+                false,
+                false,
+                COPIES,
+                STAGES,
+                INTERVAL_SECONDS * 1000L,
+                POLL_MS,
+                CATALOG_SECONDS * 1000L,
+                true);
+    }
+
     /** Whether the agent runs until it is stopped. */
-    boolean isService() {
+    public boolean isService() {
         return !once && !dryRun;
     }
 }

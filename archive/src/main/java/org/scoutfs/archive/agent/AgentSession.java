@@ -2,13 +2,12 @@ package org.scoutfs.archive.agent;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.Workers;
 import org.scoutfs.archive.hosts.ArchiveContext;
-import org.scoutfs.archive.hosts.Membership;
 import org.scoutfs.archive.hosts.Role;
 import org.scoutfs.archive.past.HistoryAnswers;
 import org.scoutfs.archive.space.Releaser;
@@ -36,22 +34,16 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 
-/**
- * An agent's work on one mount with one set of stores. The session creates the components and starts their tasks:
- * {@link StoreTasks} and {@code archive-status} for each store, and one {@link RosterWork}, {@link RecallWork} and
- * {@link ReleaseWork} for all stores.
- */
+/** An agent's work on one mount with one set of stores. The session puts the parts together, and starts their loops. */
 final class AgentSession implements AutoCloseable {
     private static final long SUMMARY_MS = 60_000;
     private static final long STATUS_MS = 10_000;
-
-    /** The time between two polls for release requests of users. */
-    private static final long REQUESTS_MS = 1000;
 
     /** The time between two checks whether the stores make progress. */
     private static final long HEALTH_MS = 1000;
 
     private static final long STRANDED_MS = 2000;
+    private static final long OWNER_MS = 60_000;
 
     /** The time before the first look at whether upkeep is due, and between two such looks. */
     private static final long UPKEEP_MS = Long.getLong("scoutfs.upkeep_ms", 10 * 60_000);
@@ -78,7 +70,7 @@ final class AgentSession implements AutoCloseable {
     private final RecallWork recalls;
     private final RosterWork roster;
     private final Releaser releaser;
-    private volatile ReleaseWork releases;
+    private final ReleaseLoop releases;
     private final StoreSteps steps;
 
     /** Does batches of work for other hosts. Null if this agent takes no such work. */
@@ -102,9 +94,6 @@ final class AgentSession implements AutoCloseable {
     private final List<StoreTasks> tasks = new ArrayList<>();
 
     private final Map<ArchiveStore, StoreReport> reports = new LinkedHashMap<>();
-
-    /** The tenure in which this agent last released. In another one, a different agent may have worked in between. */
-    private Membership.@Nullable Tenure releasedIn;
 
     private String lastSummary;
 
@@ -136,7 +125,7 @@ final class AgentSession implements AutoCloseable {
             }
             this.recalls = new RecallWork(staging, this::servesRequests, devices, options, threads);
             this.releaser = new Releaser(context, recalls::isStaging, options.dryRun());
-            this.releases = new ReleaseWork(context, releaser, options);
+            this.releases = new ReleaseLoop(context, releaser, roster.membership(), options, threads);
 
             this.mover = indexes == null ? null : new MoverWork(staging, indexes, tasks, recalls, threads);
             made = true;
@@ -180,25 +169,26 @@ final class AgentSession implements AutoCloseable {
     /**
      * Works until the session ends.
      *
+     * @param settings follows the settings of the volume
      * @return whether all work was done; this is meaningful only with {@code --once}
      */
-    boolean run(MailboxThread asked) throws FsException, IOException, InterruptedException {
+    boolean run(MailboxThread asked, Chore settings) throws FsException, IOException, InterruptedException {
         if (options.dryRun()) {
             for (StoreTasks store : tasks) {
                 store.work().archiver().printPlan();
             }
             if (!tasks.isEmpty()) {
-                releases.release(true);
+                releases.work().release(true);
             }
             return true;
         }
         boolean lostStore = reportLostStores();
-        roster.start();
-        devices.start();
         if (options.once()) {
+            roster.start(List.of(), _ -> List.of());
+            devices.start();
             return runOnce() && !lostStore;
         }
-        start(asked);
+        start(asked, settings);
         while (!threads.isEnding()) {
             // A store that makes no progress is only detected if someone polls its health.
             stores.all().forEach(stores::whyDown);
@@ -232,67 +222,99 @@ final class AgentSession implements AutoCloseable {
         return lost;
     }
 
-    private void start(MailboxThread asked) throws FsException {
+    private void start(MailboxThread asked, Chore settings) throws FsException {
         String locations = (tasks.isEmpty()
                         ? stores.all()
                         : tasks.stream().map(StoreTasks::store).toList())
                 .stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
         log.info((tasks.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
                 .formatted(volume.ident(), options.path(), locations));
-        recalls.start();
-        answerUsers(asked);
-        followSpace();
-        // The status has its own thread: it must stay current while a pass takes hours or keeps failing.
-        reports.forEach((store, report) ->
-                threads.loop("archive-status", "cannot write the agent's status to " + store.location(), () -> {
-                    // The store may have been mounted, or opened to others, since the start.
-                    report.keepPrivate();
-                    // A status written before the first attempt to lock the store would wrongly say that nobody
-                    // archives.
-                    threads.pause(STATUS_MS, report::knowsRole);
-                    report.saveIfAllowed();
-                    return STATUS_MS;
-                }));
-        tasks.forEach(StoreTasks::start);
+        List<Chore> house = new ArrayList<>(List.of(
+                settings, space(), threads.chore("cannot log the summary of the agent's work", this::logSummary)));
         if (mover != null) {
-            mover.start();
+            house.add(mover.chore());
         }
         if (!tasks.isEmpty()) {
-            threads.loop("archive-release", "cannot release files, will try again", this::release);
-            Schedule upkeep = new Schedule(context.until(() -> threads.isEnding() || !isReleasingAgent()));
-            threads.loop("archive-upkeep", "cannot verify or prune the stores, will try again", () -> {
-                threads.pause(UPKEEP_MS);
-                if (isReleasingAgent() && !threads.isEnding()) {
-                    upkeep.step();
-                }
-                return 0;
-            });
+            house.add(upkeep());
             threads.loop(
-                    "archive-stranded",
-                    "cannot search for files without a copy",
-                    () -> isReleasingAgent() && stranded.step() ? 0 : STRANDED_MS);
+                    "archive-release",
+                    List.of(
+                            releases.chore(),
+                            threads.chore(
+                                    "cannot search for files without a copy",
+                                    () -> isReleasingAgent() && stranded.step() ? 0 : STRANDED_MS)));
         }
-        threads.loop("archive-summary", "cannot log the summary of the agent's work", () -> {
-            if (!log.summary().equals(lastSummary)) {
-                lastSummary = log.summary();
-                log.info(lastSummary + "; these are totals since the agent started");
-            }
-            return SUMMARY_MS;
-        });
+        roster.start(house, this::watchChores);
+        devices.start();
+        recalls.start();
+        answerUsers(asked);
+        tasks.forEach(StoreTasks::start);
     }
 
-    private void followSpace() throws FsException {
+    private List<Chore> watchChores(ArchiveStore store) {
+        List<Chore> chores = new ArrayList<>();
+        StoreReport report = reports.get(store);
+        if (report != null) {
+            AtomicBoolean begun = new AtomicBoolean();
+            // A status written before the first attempt to lock the store would wrongly say that nobody archives.
+            chores.add(threads.chore("cannot write the agent's status to " + store.location(), () -> {
+                        begun.set(true);
+                        // The store may have been mounted, or opened to others, since the start.
+                        report.keepPrivate();
+                        report.saveIfAllowed();
+                        return STATUS_MS;
+                    })
+                    .after(STATUS_MS)
+                    .alsoWhen(() -> !begun.get() && report.knowsRole()));
+        }
+        if (store.fsid() != volume.fsid()) {
+            chores.add(threads.chore("cannot read the owner of " + store.location(), () -> {
+                if (store.readOwner() == volume.fsid()) {
+                    log.info(store.location() + " belongs to this volume now");
+                    threads.renew();
+                }
+                return OWNER_MS;
+            }));
+        }
+        return chores;
+    }
+
+    private long logSummary() {
+        if (!log.summary().equals(lastSummary)) {
+            lastSummary = log.summary();
+            log.info(lastSummary + "; these are totals since the agent started");
+        }
+        return SUMMARY_MS;
+    }
+
+    private Chore upkeep() {
+        Schedule schedule = new Schedule(context.until(() -> threads.isEnding() || !isReleasingAgent()));
+        String failure = "cannot verify or prune the stores, will try again";
+        Runnable job = threads.job("archive-upkeep", threads.chore(failure, () -> {
+            schedule.step();
+            return 0;
+        }));
+        return threads.chore(failure, () -> {
+                    if (isReleasingAgent()) {
+                        job.run();
+                    }
+                    return UPKEEP_MS;
+                })
+                .after(UPKEEP_MS);
+    }
+
+    private Chore space() throws FsException {
         SpaceMarks marks = new SpaceMarks(volume, clock);
         boolean mayRelease = !tasks.isEmpty() && !secondSite;
         OfferKeeper offers = new OfferKeeper(
                 context,
                 marks,
                 tasks,
-                () -> releases.isBusy() || devices.isReadingBack(),
+                () -> releases.work().isBusy() || devices.isReadingBack(),
                 releaser::shortage,
                 mayRelease,
                 this::isReleasingAgent);
-        new SpaceWork(context, marks, offers, options, threads).start();
+        return new SpaceWork(context, marks, offers, options, threads).chore();
     }
 
     private void answerUsers(MailboxThread asked) {
@@ -312,38 +334,6 @@ final class AgentSession implements AutoCloseable {
                 service.serve(workers, threads::isEnding);
             }
         }));
-    }
-
-    private long release() throws FsException, IOException, InterruptedException {
-        long pauseMs = Math.max(options.intervalMs(), options.pollMs());
-        Membership.Tenure tenure = roster.membership().tenure(Role.RELEASE);
-        if (!Objects.equals(tenure, releasedIn)) {
-            log.info(tenure == null ? "this agent no longer releases" : "this agent releases");
-            releases.standBy();
-            releasedIn = tenure;
-        }
-        if (tenure == null) {
-            threads.pause(pauseMs, this::isReleasingAgent);
-            return 0;
-        }
-        if (!releases.follows(stores.settings())) {
-            releases = new ReleaseWork(context, releaser, options);
-        }
-        try {
-            releases.review();
-        } catch (FsException e) {
-            // Space must be freed even if the review cannot write marks to the volume.
-            releases.release(false);
-            throw e;
-        }
-        releases.release(false);
-        if (!releases.isBehind()) {
-            boolean urgent = context.pressure().isUrgent();
-            threads.pause(
-                    urgent ? options.pollMs() : Math.clamp(REQUESTS_MS, options.pollMs(), pauseMs),
-                    () -> context.pressure().isUrgent() != urgent);
-        }
-        return 0;
     }
 
     /**
@@ -373,37 +363,18 @@ final class AgentSession implements AutoCloseable {
         // Stores that are down would delay the stop by minutes. One whose last pass has failed may work again.
         List<StoreTasks> working = new ArrayList<>(held);
         working.removeIf(store -> !store.isHeld() || context.stores().isDown(store.store()));
-        Map<StoreTasks, IOException> down =
-                new LinkedHashMap<>(steps.run(working, StoreTasks::store, LAST_HANG_NANOS, late, store -> {
-                            store.lastPass();
-                            return true;
-                        })
-                        .down());
-        working.removeAll(down.keySet());
-        Set<StoreTasks> behind = new HashSet<>();
-        for (StoreTasks one : StoreTasks.writerFirst(working)) {
-            StoreSteps.Outcome<StoreTasks> state = steps.run(
-                    List.of(one),
-                    StoreTasks::store,
-                    LAST_HANG_NANOS,
-                    late,
-                    store -> store.catalog().addState(store::lastPass, late));
-            down.putAll(state.down());
-            behind.addAll(state.incomplete());
-        }
-        working.removeAll(down.keySet());
-        StoreSteps.Outcome<StoreTasks> states = steps.run(
-                working,
-                StoreTasks::store,
-                LAST_HANG_NANOS,
-                late,
-                store -> store.finish(late) && !behind.contains(store));
-        down.putAll(states.down());
+        StoreRound round = new StoreRound(steps, LAST_HANG_NANOS, late);
+        round.each(working, store -> {
+            store.lastPass();
+            return true;
+        });
+        round.inTurn(StoreTasks.writerFirst(working), store -> store.catalog().addState(store::lastPass, late));
+        round.each(working, store -> store.finish(late));
         for (StoreTasks store : held) {
-            IOException why = down.get(store);
+            IOException why = round.down().get(store);
             if (why != null) {
                 log.problem("the store " + store.store().location() + " lacks the last changes: " + Reason.of(why));
-            } else if (!working.contains(store) || states.incomplete().contains(store)) {
+            } else if (!working.contains(store) || round.incomplete().contains(store)) {
                 log.problem("the catalog in " + store.store().location()
                         + " may lack the last changes; the next agent adds them");
             }
@@ -416,7 +387,7 @@ final class AgentSession implements AutoCloseable {
         SingleRun run = new SingleRun(context, options, threads, devices, tasks);
         boolean archived;
         try {
-            archived = tasks.isEmpty() || run.archive(releases, this::isReleasingAgent);
+            archived = tasks.isEmpty() || run.archive(releases.work(), this::isReleasingAgent);
         } catch (IOException e) {
             withEachReport(StoreReport::save);
             throw e;

@@ -92,10 +92,14 @@ final class AgentStores {
     }
 
     /**
-     * Starts a thread that renews the session as soon as a missing store can be opened. The thread may hang, so the
-     * session does not wait for it.
+     * Renews the session as soon as a missing store can be opened. That may hang, so each has a thread that nobody
+     * waits for.
      */
-    void awaitMissing(StoreSet.Missing store, SessionThreads threads) {
+    void awaitMissing(StoreSet set, SessionThreads threads) {
+        set.missing().forEach(store -> awaitMissing(store, threads));
+    }
+
+    private void awaitMissing(StoreSet.Missing store, SessionThreads threads) {
         host.threads().platform("archive-missing", () -> {
             try {
                 threads.pause(FIRST_MISSING_MS);

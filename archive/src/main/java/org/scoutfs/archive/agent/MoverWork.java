@@ -16,8 +16,8 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.error.FsException;
 
 /**
- * The work that a session does for other hosts. The thread {@code archive-move} finds their batches, and each batch
- * runs on an {@code archive-batch} thread.
+ * The work that a session does for other hosts. The housekeeping finds their batches, and each batch runs on an
+ * {@code archive-batch} thread.
  */
 final class MoverWork implements Mover.Jobs {
     private final Staging staging;
@@ -41,8 +41,9 @@ final class MoverWork implements Mover.Jobs {
         this.mover = new Mover(staging.context(), indexes, this);
     }
 
-    void start() {
-        threads.loop("archive-move", "cannot take over work from the agents of other hosts", mover::poll, mover::isDue);
+    Chore chore() {
+        return threads.chore("cannot take over work from the agents of other hosts", mover::poll)
+                .alsoWhen(mover::isDue);
     }
 
     private Optional<StoreTasks> of(Job job) {

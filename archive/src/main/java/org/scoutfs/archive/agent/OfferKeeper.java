@@ -319,11 +319,11 @@ final class OfferKeeper {
         }
         if (context.log().troubles().of(ArchiveTrouble.ARCHIVING).stream().anyMatch(ino -> ino != RuleBook.TROUBLE)) {
             return "some files cannot be archived, for example because a store is full, and no others can be released;"
-                    + " 'scoutfs archive status' says why they fail";
+                    + " 'scoutfs status' says why they fail";
         }
         return "the files on the data device are pinned, kept by a rule"
                 + (policy.keepYields() || policy.keepSeconds() == 0 ? "" : " or by the setting 'keep'")
-                + ", or cannot be archived; 'scoutfs archive explain FILE' says why a file stays";
+                + ", or cannot be archived; 'scoutfs archive state --explain FILE' says why a file stays";
     }
 
     /** Returns the bytes that a file occupies on the data device, including blocks allocated by fallocate. */

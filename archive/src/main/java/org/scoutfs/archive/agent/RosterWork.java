@@ -1,6 +1,7 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ProcessIdentity;
@@ -19,13 +21,12 @@ import org.scoutfs.archive.hosts.Role;
 import org.scoutfs.archive.hosts.StoreView;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * A session's place in the roster. The thread {@code archive-roster} keeps its entry until the session has given up its
- * stores, and an {@code archive-watch} thread for each store finds out what it sees. Thread-safe.
+ * A session's place in the roster, with a {@link StoreWatch} for each store. The loop {@code archive-house} keeps the
+ * entry until the session has given up its stores. Thread-safe.
  */
 final class RosterWork {
     private static final long MIN_POLL_MS = 1000;
@@ -41,6 +42,7 @@ final class RosterWork {
     private final Map<ArchiveStore, StoreWatch> watches = new LinkedHashMap<>();
     private final Map<ArchiveStore, StoreWork> archived = new LinkedHashMap<>();
     private final boolean mayRelease;
+    private boolean entered;
     private volatile boolean changed;
     private volatile boolean running;
     private volatile boolean closed;
@@ -125,36 +127,41 @@ final class RosterWork {
         return new AgentEntry.Abilities(views, ranks);
     }
 
-    void start() {
+    /**
+     * Starts the housekeeping, and the watch of each store.
+     *
+     * @param house further chores of the housekeeping, which are short and call no store
+     * @param others gives further chores for the watch of a store
+     */
+    void start(List<Chore> house, Function<ArchiveStore, List<Chore>> others) {
         running = true;
-        threads.startOutliving("archive-roster", this::keepEntry);
-        watches.forEach((store, watch) ->
-                threads.loop("archive-watch", "cannot compare " + store.location() + " with the volume", () -> {
-                    watch.poll();
+        threads.startOutliving("archive-house", () -> keepHouse(house));
+        for (ArchiveStore store : context.stores().all()) {
+            List<Chore> chores = new ArrayList<>(others.apply(store));
+            if (watches.containsKey(store)) {
+                chores.addFirst(threads.chore("cannot compare " + store.location() + " with the volume", () -> {
+                    watch(store).poll();
                     return pollMs;
                 }));
+            }
+            if (!chores.isEmpty()) {
+                threads.loop("archive-watch", chores);
+            }
+        }
     }
 
-    private void keepEntry() throws InterruptedException {
+    private void keepHouse(List<Chore> others) throws InterruptedException {
+        // Most stores answer at once, and then the first entry has the claims.
+        Chore entry = threads.chore("cannot write this agent's entry into the volume, will try again", this::keepEntry)
+                .after(MIN_POLL_MS)
+                .alsoWhen(() -> entered ? changed : watches.values().stream().allMatch(StoreWatch::isChecked));
+        List<Chore> all = Stream.concat(Stream.of(entry), others.stream()).toList();
         try {
-            // Most stores answer at once, and then the first entry has the claims.
-            threads.await(MIN_POLL_MS, () -> closed || watches.values().stream().allMatch(StoreWatch::isChecked));
-            String reported = "";
+            while (!threads.isEnding()) {
+                threads.turn(all, threads::isEnding);
+            }
             while (!closed) {
-                changed = false;
-                try {
-                    membership.tieToThread();
-                    step();
-                    reported = "";
-                } catch (FsException e) {
-                    if (context.volume().isAlive() && !Failures.reason(e).equals(reported)) {
-                        reported = Failures.reason(e);
-                        context.log()
-                                .problem(
-                                        "cannot write this agent's entry into the volume, will try again: " + reported);
-                    }
-                }
-                threads.await(pollMs, () -> closed || changed);
+                threads.turn(List.of(entry), () -> closed);
             }
             membership.leave();
         } catch (FsException e) {
@@ -163,6 +170,14 @@ final class RosterWork {
             running = false;
             threads.wake();
         }
+    }
+
+    private long keepEntry() throws FsException {
+        entered = true;
+        changed = false;
+        membership.tieToThread();
+        step();
+        return pollMs;
     }
 
     private void step() throws FsException {

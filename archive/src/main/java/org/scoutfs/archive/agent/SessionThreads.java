@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,6 @@ import org.scoutfs.host.Host;
  * come.
  */
 public final class SessionThreads {
-    private static final long FIRST_RETRY_MS = 2500;
-    private static final long MAX_RETRY_MS = 10_000;
 
     private final Host host;
     private final Volume volume;
@@ -132,42 +131,56 @@ public final class SessionThreads {
         }
     }
 
-    /**
-     * Runs a task repeatedly on its own thread until the session ends. A repeated failure is logged only once, and the
-     * task is retried after a growing pause.
-     *
-     * @param failure the text that the log shows before the reason of a failure
-     */
+    /** Does one {@link Chore} on a thread of its own until the session ends. */
     public void loop(String name, String failure, Task task) {
-        loop(name, failure, task, () -> false);
+        loop(name, List.of(chore(failure, task)));
     }
 
-    /**
-     * Runs a task repeatedly, like {@link #loop(String, String, Task)}.
-     *
-     * @param due ends a pause early if it is true after a {@link #wake}, except for the pause after a failure
-     */
-    void loop(String name, String failure, Task task, BooleanSupplier due) {
+    /** Does some chores on one thread until the session ends. */
+    void loop(String name, List<Chore> chores) {
         start(name, () -> {
-            String reported = "";
-            long retryMs = FIRST_RETRY_MS;
             while (!isEnding()) {
-                try {
-                    pause(task.run(), due);
-                    reported = "";
-                    retryMs = FIRST_RETRY_MS;
-                } catch (FsException | IOException e) {
-                    if (e instanceof FsException && !volume.isAlive()) {
-                        end();
-                    } else if (!isEnding() && !reason(e).equals(reported)) {
-                        reported = reason(e);
-                        log.problem(failure + ": " + reported);
-                    }
-                    pause(retryMs);
-                    retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
-                }
+                turn(chores, this::isEnding);
             }
         });
+    }
+
+    /** Waits until one of the chores is due, and does all that are, unless a condition becomes true. */
+    void turn(List<Chore> chores, BooleanSupplier until) throws InterruptedException {
+        signal.pause(
+                chores.stream().mapToLong(Chore::pauseMs).min().orElseThrow(),
+                () -> until.getAsBoolean() || chores.stream().anyMatch(Chore::isAsked));
+        for (Chore chore : chores) {
+            if (!until.getAsBoolean() && (chore.pauseMs() == 0 || chore.isAsked())) {
+                chore.run();
+            }
+        }
+    }
+
+    Chore chore(String failure, Task task) {
+        return new Chore(this, host.clock(), failure, task);
+    }
+
+    /** Returns a call that does a long chore once on a thread of its own, unless it is still running. */
+    Runnable job(String name, Chore chore) {
+        AtomicBoolean busy = new AtomicBoolean();
+        return () -> {
+            if (busy.compareAndSet(false, true)) {
+                start(name, () -> {
+                    chore.run();
+                    busy.set(false);
+                });
+            }
+        };
+    }
+
+    /** Ends the session if a chore has failed because the mount is gone. Otherwise logs a line, unless it is empty. */
+    void failed(Exception why, String line) {
+        if (why instanceof FsException && !volume.isAlive()) {
+            end();
+        } else if (!isEnding() && !line.isEmpty()) {
+            log.problem(line);
+        }
     }
 
     static String reason(Exception failure) {

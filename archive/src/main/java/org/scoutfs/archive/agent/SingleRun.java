@@ -1,7 +1,6 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,9 +30,7 @@ final class SingleRun {
     private final Devices devices;
     private final List<StoreTasks> all;
     private final StoreSteps steps;
-
-    /** The stores that have failed in this run, with the reasons. The run continues with the other stores. */
-    private final Map<StoreTasks, IOException> down = new LinkedHashMap<>();
+    private final StoreRound round;
 
     /** The number of files that have failed in the last pass for each store. */
     private final Map<StoreTasks, Long> left = new ConcurrentHashMap<>();
@@ -53,6 +50,7 @@ final class SingleRun {
         this.devices = devices;
         this.all = all;
         this.steps = new StoreSteps(context.stores(), threads);
+        this.round = new StoreRound(steps, StoreSet.TIMEOUT_NANOS, () -> false);
     }
 
     /**
@@ -65,9 +63,7 @@ final class SingleRun {
     boolean archive(ReleaseWork releases, BooleanSupplier mayRelease)
             throws FsException, IOException, InterruptedException {
         // Lock the stores one by one, because the order matters to stores that share drives.
-        for (StoreTasks store : all) {
-            step(List.of(store), this::takeOver);
-        }
+        round.inTurn(all, this::takeOver);
         boolean due;
         try {
             copyIntoAll();
@@ -89,7 +85,7 @@ final class SingleRun {
             releases.review();
         }
         releases.release(true);
-        return complete;
+        return complete && round.incomplete().isEmpty();
     }
 
     /** A store that only refuses writes keeps no file online that it already has. */
@@ -100,19 +96,6 @@ final class SingleRun {
         } catch (IOException e) {
             failure.addSuppressed(new IOException("no files were released", e));
         }
-    }
-
-    private void step(List<StoreTasks> some, StoreSteps.Step<StoreTasks> step)
-            throws FsException, InterruptedException {
-        StoreSteps.Outcome<StoreTasks> outcome = steps.run(
-                some.stream().filter(store -> !down.containsKey(store)).toList(),
-                StoreTasks::store,
-                StoreSet.TIMEOUT_NANOS,
-                () -> false,
-                step);
-        outcome.down().forEach((store, why) -> store.work().failed(why));
-        down.putAll(outcome.down());
-        complete &= outcome.incomplete().isEmpty();
     }
 
     private boolean takeOver(StoreTasks store) throws FsException, IOException, InterruptedException {
@@ -128,13 +111,12 @@ final class SingleRun {
     }
 
     private void copyIntoAll() throws FsException, InterruptedException {
-        step(all, this::awaitIndex);
+        round.each(all, this::awaitIndex);
         // Each cartridge that fills up in this run needs a state of the catalog.
-        for (StoreTasks one :
-                all.stream().filter(store -> devices.has(store.store())).toList()) {
-            step(List.of(one), store -> store.catalog().addState(() -> {}, threads::isEnding) || !threads.isEnding());
-        }
-        step(all, store -> {
+        round.inTurn(
+                all.stream().filter(store -> devices.has(store.store())).toList(),
+                store -> store.catalog().addState(() -> {}, threads::isEnding) || !threads.isEnding());
+        round.each(all, store -> {
             left.put(store, store.pass(true));
             return true;
         });
@@ -146,7 +128,7 @@ final class SingleRun {
      * @return whether the review found files that now have to be copied into a store
      */
     private boolean saveStatesAndReview(ReleaseWork releases) throws FsException, IOException, InterruptedException {
-        boolean allUp = down.isEmpty();
+        boolean allUp = round.down().isEmpty();
         FutureTask<Boolean> review = new FutureTask<>(() -> allUp && releases.review());
         threads.start("archive-review", review::run);
         try {
@@ -175,15 +157,13 @@ final class SingleRun {
 
     /** Updates the catalog. This follows the copies into all stores, so that it has all their records. */
     private void saveStates() throws FsException, IOException, InterruptedException {
-        for (StoreTasks one : StoreTasks.writerFirst(all)) {
-            step(List.of(one), store -> {
-                boolean current = store.catalog().addState(this::flushAll, threads::isEnding);
-                store.catalog().merge();
-                return current;
-            });
-        }
-        step(all, store -> store.finish(threads::isEnding) && left.getOrDefault(store, 0L) == 0);
-        List<IOException> failures = List.copyOf(down.values());
+        round.inTurn(StoreTasks.writerFirst(all), store -> {
+            boolean current = store.catalog().addState(this::flushAll, threads::isEnding);
+            store.catalog().merge();
+            return current;
+        });
+        round.each(all, store -> store.finish(threads::isEnding) && left.getOrDefault(store, 0L) == 0);
+        List<IOException> failures = List.copyOf(round.down().values());
         if (!failures.isEmpty()) {
             failures.subList(0, failures.size() - 1)
                     .forEach(why -> context.log().problem(Reason.of(why)));

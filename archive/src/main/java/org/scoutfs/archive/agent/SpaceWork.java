@@ -10,9 +10,9 @@ import org.scoutfs.fs.RenewedMark;
 import org.scoutfs.host.HostClock;
 
 /**
- * The task of a session that lets programs wait for space (docs/dev/archive-store.md#space). It reads the volume's
- * space marks into the {@link Pressure}. It also publishes how much space this agent's staging needs, and which files
- * programs on this host have read. Not thread-safe.
+ * The chore that lets programs wait for space (docs/dev/archive-store.md#space). It reads the volume's space marks into
+ * the {@link Pressure}. It also publishes how much space this agent's staging needs, and which files programs on this
+ * host have read. Not thread-safe.
  */
 final class SpaceWork {
     private static final long POLL_MS = 200;
@@ -56,8 +56,9 @@ final class SpaceWork {
         this.readsNanos = clock.nanoTime();
     }
 
-    void start() {
-        threads.loop("archive-space", "cannot check whether programs wait for free space", this::poll, offers::isDue);
+    Chore chore() {
+        return threads.chore("cannot check whether programs wait for free space", this::poll)
+                .alsoWhen(offers::isDue);
     }
 
     private long poll() throws FsException {

@@ -26,9 +26,9 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * The tasks of a session for one store. The thread {@code archive-store} archives, and {@code archive-copy} threads
- * copy the contents for it. {@code archive-catalog} saves names and attributes, and {@code archive-merge} merges the
- * segments of the catalog. These threads never work for another store.
+ * The loops of a session for one store. {@code archive-store} archives, with threads that copy the contents for it.
+ * {@code archive-catalog} saves names and attributes, and has another thread merge the segments. These threads never
+ * work for another store.
  */
 final class StoreTasks {
     /** How long the catalog waits for the archivers to complete their packs before it writes a state. */
@@ -65,7 +65,6 @@ final class StoreTasks {
     private final AtomicLong flushesAsked = new AtomicLong();
 
     private volatile long flushesDone;
-    private volatile boolean mergeDue;
 
     /** The last pause before another attempt to lock a bucket; 0 if it is not locked by another process. */
     private long standbyMs;
@@ -153,21 +152,26 @@ final class StoreTasks {
         return work.isHeld() && !work.isFailing() && !context.stores().isDown(store);
     }
 
-    /** Starts the threads of this store. */
+    /** Starts the loops of this store. */
     void start() {
-        threads.loop(
-                "archive-store",
-                "the store " + store.location() + " cannot be used, will try again",
-                this::archive,
-                () -> work.hasRoleChanged()
-                        || isWorking()
-                                && (flushesAsked.get() != flushesDone
-                                        || work.lacksSettings()
-                                        || work.archiver().isDue()
-                                        || context.pressure().isUrgent() && !hurried));
+        Chore archiving =
+                threads.chore("the store " + store.location() + " cannot be used, will try again", this::archive);
+        threads.loop("archive-store", List.of(archiving.alsoWhen(this::isPassDue)));
         String failure = "the catalog of names in " + store.location() + " is not up to date";
-        threads.loop("archive-catalog", failure, this::keepCatalog);
-        threads.loop("archive-merge", failure, this::merge, () -> mergeDue);
+        Runnable merge = threads.job("archive-merge", threads.chore(failure, () -> {
+            catalog.merge();
+            return 0;
+        }));
+        threads.loop("archive-catalog", failure, () -> keepCatalog(merge));
+    }
+
+    private boolean isPassDue() {
+        return work.hasRoleChanged()
+                || isWorking()
+                        && (flushesAsked.get() != flushesDone
+                                || work.lacksSettings()
+                                || work.archiver().isDue()
+                                || context.pressure().isUrgent() && !hurried);
     }
 
     private long archive() throws FsException, IOException, InterruptedException {
@@ -209,26 +213,17 @@ final class StoreTasks {
         }
     }
 
-    private long keepCatalog() throws InterruptedException {
+    private long keepCatalog(Runnable merge) throws InterruptedException {
         threads.pause(options.catalogMs(), this::isHeld);
         long archived = context.log().get(AgentCount.FILES_ARCHIVED);
         if (!threads.isEnding() && catalog.poll(this::awaitFlush, threads::isEnding)) {
-            mergeDue = true;
-            threads.wake();
+            merge.run();
         }
         // Each pass of an archiver ends with a wake, so the new records are read at once.
         threads.pause(
                 Math.min(CATALOG_POLL_MS, options.catalogMs()),
                 () -> context.log().get(AgentCount.FILES_ARCHIVED) != archived);
         return 0;
-    }
-
-    private long merge() {
-        if (mergeDue) {
-            mergeDue = false;
-            catalog.merge();
-        }
-        return Long.MAX_VALUE;
     }
 
     private void awaitFlush() throws InterruptedException {

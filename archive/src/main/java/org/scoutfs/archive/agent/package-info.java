@@ -2,11 +2,26 @@
  * The archive agent, {@code scoutfs archive run}. It works in sessions. A session lasts until the mount ends, the
  * stores of the volume change, or a missing store comes back.
  *
- * <p>All long-running work runs as tasks in {@code SessionThreads.loop}. Each store has its own tasks and threads
- * ({@code StoreTasks}), so a store that hangs blocks only its own work. Releasing, staging and the upkeep serve all
- * stores. They, and a task that needs another store, reach it only through calls that time out. The code for stores
- * with tape drives is behind {@code Devices}. {@code SpaceWork} tracks the demand for free space, and the other tasks
- * speed up while there is such a demand.
+ * <h2>Loops</h2>
+ *
+ * <pre>
+ * for each store   archive-store     archives (StoreTasks)
+ *                  archive-catalog   writes or copies the states
+ *                  archive-watch     checks that the store is the right one, and writes the agent's status there
+ * once             archive-wait      finds the programs that wait for files (RecallWork)
+ *                  archive-queue     serves the requests to stage
+ *                  archive-release   releases, and keeps the marks of files (ReleaseLoop)
+ *                  archive-ask       answers the questions in the mailbox
+ *                  archive-house     the roster, the settings, the demand for space, and the batches of other hosts
+ * </pre>
+ *
+ * <p>A loop does one or more {@code Chore}s. Work that takes long, such as a copy, a merge or the upkeep, gets a thread
+ * while it lasts. A store that hangs blocks only its own three loops, since all others reach it through calls that time
+ * out. The housekeeping calls no store. The code for stores with tape drives is behind {@code Devices}. With
+ * {@code --once}, {@code SingleRun} gives the same parts their turns until all work is done.
+ *
+ * <p>There are four ways to reach an agent: a program waits in the mount, a mark in the volume changes, a question
+ * arrives in the mailbox, or a job for the drives appears in a tape store.
  *
  * <h2>The catalog</h2>
  *

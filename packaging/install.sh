@@ -28,7 +28,7 @@ if [[ -d $root/runtime ]]; then
 fi
 install -m 644 "$jar" "${jar%/*}"/*.classes "$home/app/target/"
 install -m 644 "${jar%/*}"/lib/*.jar "$home/app/target/lib/"
-install -m 755 "$root/scoutfs" "$root"/packaging/{keep-version,link-configuration,classes/make-archives} "$home/"
+install -m 755 "$root/scoutfs" "$root"/packaging/{keep-version,link-configuration,replace-units,classes/make-archives} "$home/"
 ln -sfn ../lib/scoutfs/scoutfs "$dest/bin/scoutfs"
 # where the reference's package has it
 ln -sfn ../lib/scoutfs/scoutfs "$dest/sbin/scoutfs"
@@ -66,11 +66,13 @@ install -m 755 "$root"/packaging/fence/* "$agent/"
 sed "s|@SCOUTFS@|$prefix/bin/scoutfs|" "$root/packaging/scoutfs-fenced" > "$agent/scoutfs-fenced"
 chmod 755 "$agent/scoutfs-fenced"
 sed -i "s|/usr/libexec|$prefix/libexec|" "$agent"/fence-*
-for unit in "$root"/packaging/scoutfs-*.service "$root"/packaging/monitoring/scoutfs-*.service; do
+for unit in "$root"/packaging/scoutfs*.service "$root"/packaging/monitoring/scoutfs-*.service; do
     sed "s|/usr/|$prefix/|g" "$unit" > "$dest/lib/systemd/system/${unit##*/}"
 done
 # Earlier versions had these units.
 rm -f -- "$dest"/lib/systemd/system/scoutfs-{prune,scrub,verify}@.{service,timer} "$etc"/systemd/system/*.wants/scoutfs-{prune,scrub,verify}@*.timer
+rm -f -- "$dest"/lib/systemd/system/scoutfs-{archive,quota}@.service
+"$root/packaging/replace-units" "$etc/systemd/system" "$prefix/lib/systemd/system"
 # Installed pages may have names that are no longer used.
 rm -f -- "$dest"/share/doc/scoutfs/*.md
 install -m 644 "$root"/docs/*.* "$dest/share/doc/scoutfs/"

@@ -58,6 +58,11 @@ public final class QuotaRules {
         }
     }
 
+    /** Whether no rule depends on the sums. */
+    public boolean isEmpty() {
+        return owners().isEmpty() && usageRulesOfAll.isEmpty();
+    }
+
     /** Those that a rule names. */
     public Set<QuotaOwner> owners() {
         Set<QuotaOwner> owners = new TreeSet<>(limits.keySet());

@@ -18,6 +18,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -28,6 +29,9 @@ final class MisplacedOptions {
     private List<String> stores = List.of();
 
     @Mixin
+    private S3Options buckets = new S3Options();
+
+    @Mixin
     PolicyOptions policy = new PolicyOptions();
 
     /**
@@ -35,8 +39,7 @@ final class MisplacedOptions {
      *
      * @throws UnmatchedArgumentException if some are neither stores nor settings
      */
-    static FsException refusal(CommandLine run, List<String> words, String path, S3Options buckets)
-            throws FsException, IOException {
+    static FsException refusal(CommandLine run, List<String> words, String path) throws FsException, IOException {
         MisplacedOptions options = new MisplacedOptions();
         CommandLine parser = Parsers.of(options).setUnmatchedArgumentsAllowed(true);
         List<String> unknown = parser.parseArgs(words.toArray(String[]::new)).unmatched();
@@ -46,11 +49,13 @@ final class MisplacedOptions {
         String volume = " -p " + ShownText.asArgument(path);
         List<String> commands = new ArrayList<>();
         try (Volume mounted = new MountedVolume(path)) {
-            options.addStores(commands, volume, ArchiveSettings.read(mounted), buckets);
+            options.addStores(commands, volume, ArchiveSettings.read(mounted));
         }
+        CommandSpec policy =
+                Objects.requireNonNull(parser.getCommandSpec().mixins().get("policy"));
         StringBuilder values = new StringBuilder();
         for (OptionSpec option : parser.getParseResult().matchedOptions()) {
-            if (!option.isMultiValue()) {
+            if (policy.findOption(option.longestName()) != null) {
                 values.append(" " + option.longestName() + " ")
                         .append(ShownText.asArgument(option.stringValues().getLast()));
             }
@@ -58,6 +63,9 @@ final class MisplacedOptions {
         Map<Setting, Long> given = PolicyOptions.given(parser);
         if (given.containsKey(Setting.HIGH_WATER) && !given.containsKey(Setting.LOW_WATER)) {
             values.append(" --unset low-water");
+        }
+        if (options.stores.isEmpty() && !options.buckets.given().isEmpty()) {
+            commands.add("# a bucket gets its options from 'scoutfs archive store add'");
         }
         if (!values.isEmpty()) {
             commands.add("scoutfs archive settings" + volume + values);
@@ -73,8 +81,7 @@ final class MisplacedOptions {
     }
 
     /** Adds a command for each store that the volume does not use in this place. */
-    private void addStores(List<String> commands, String volume, ArchiveSettings present, S3Options buckets)
-            throws IOException {
+    private void addStores(List<String> commands, String volume, ArchiveSettings present) throws IOException {
         ArchiveSettings settings = present;
         for (String store : stores) {
             String place = StoreOptions.place(store, buckets, present);

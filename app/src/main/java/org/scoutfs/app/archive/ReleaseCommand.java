@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
             "Names, sizes and times stay. The contents are then only in the stores, and are staged"
                     + " again when they are read.",
             "Without --store, any user can ask the agent to release files that they own or may write,"
-                    + " once these are archived. If FILE is -, paths are read from standard input.",
+                    + " once these are archived. If FILE is -, paths are read from standard input. If no"
+                    + " agent runs, root's command runs one until the files are released.",
             "A file is released only if each store of its rule has an intact copy of its current"
                     + " contents, and these are enough for the setting min-copies. Warm copies are read"
                     + " back to check that, and cold ones are compared by checksum."
@@ -32,8 +33,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  scoutfs archive release results",
-            "  scoutfs archive release -p /mnt/volume --store /mnt/cold /mnt/volume/a/file",
-            "  scoutfs archive release -p /mnt/volume --store /mnt/cold /mnt/volume/a"
+            "  scoutfs archive release --store cold /mnt/volume/a/file"
         })
 public final class ReleaseCommand extends RequestableCommand {
     @Option(
@@ -43,9 +43,7 @@ public final class ReleaseCommand extends RequestableCommand {
 
     @Override
     int runWithoutStore(CommandSpec command, List<Path> named) throws FsException, IOException, InterruptedException {
-        return dryRun
-                ? super.runWithoutStore(command, named)
-                : requests.run(commandLine(), IndexMark.Kind.RELEASE, named);
+        return dryRun ? super.runWithoutStore(command, named) : request(IndexMark.Kind.RELEASE, named);
     }
 
     @Override

@@ -1,17 +1,15 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.scoutfs.app.quota.QuotaThread;
+import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.agent.Agent;
 import org.scoutfs.archive.agent.AgentOptions;
-import org.scoutfs.archive.backend.s3.S3Options;
-import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.tape.TapeAccess;
-import org.scoutfs.archive.tape.TapeWork;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.CommandWithHelp;
@@ -30,11 +28,11 @@ import picocli.CommandLine.Unmatched;
 @Command(
         name = "run",
         description = {
-            "Run the archive agent: archive changed files, release files by rules and settings, and"
-                    + " stage contents for programs that wait.",
-            "Run one agent on every mount of the volume. Only one of them archives and releases, but"
-                    + " each stages files for the programs on its own mount. Releasing removes archived"
-                    + " contents from the data device. An agent runs in the foreground until it gets SIGTERM."
+            "Run the agent of a volume: archive changed files, release files by rules and settings, stage"
+                    + " contents for programs that wait, and keep the sums of the quotas.",
+            "Run one agent on every mount of the volume. Only one of them archives and releases, but each stages files"
+                + " for the programs on its own mount. Releasing removes archived contents from the data device. An"
+                + " agent runs in the foreground until it gets SIGTERM. The service scoutfs@MOUNT runs this command."
         },
         footer = {
             "",
@@ -57,9 +55,6 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
 
     @Mixin
     private VolumePath mount = new VolumePath();
-
-    @Mixin
-    private S3Options buckets = new S3Options();
 
     @Unmatched
     private List<String> unmatched = new ArrayList<>();
@@ -92,7 +87,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             order = HelpLayout.RARE,
             names = "--copies",
             paramLabel = "N",
-            defaultValue = "32",
+            defaultValue = "" + AgentOptions.COPIES,
             description = "Copy at most N files into each store at the same time. The agent uses fewer if more"
                     + " bring no gain. Default: ${DEFAULT-VALUE}.")
     private int copies;
@@ -101,7 +96,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             order = HelpLayout.RARE,
             names = "--stages",
             paramLabel = "N",
-            defaultValue = "64",
+            defaultValue = "" + AgentOptions.STAGES,
             description = "Stage at most N files from each store at the same time for waiting programs, and half as"
                     + " many for requests. The agent uses fewer if more bring no gain. Default:"
                     + " ${DEFAULT-VALUE}.")
@@ -112,7 +107,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             names = "--interval",
             paramLabel = "TIME",
             converter = Seconds.class,
-            defaultValue = "5s",
+            defaultValue = AgentOptions.INTERVAL_SECONDS + "s",
             description = "Poll for changed files this often, and before each state of the catalog. Default:"
                     + " ${DEFAULT-VALUE}.")
     private long interval;
@@ -121,7 +116,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             order = HelpLayout.RARE,
             names = "--poll-ms",
             paramLabel = "MS",
-            defaultValue = "100",
+            defaultValue = "" + AgentOptions.POLL_MS,
             description = "Poll for waiting programs every MS milliseconds. Default: ${DEFAULT-VALUE}.")
     private long pollMs;
 
@@ -130,7 +125,7 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             names = "--catalog-interval",
             paramLabel = "TIME",
             converter = Seconds.class,
-            defaultValue = "1m",
+            defaultValue = AgentOptions.CATALOG_SECONDS + "s",
             description = "Save a state of the catalog (names and attributes) in the store this often, so that the"
                     + " volume can be restored from it. Default: ${DEFAULT-VALUE}.")
     private long catalogInterval;
@@ -139,36 +134,37 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
     public Integer call() throws FsException, IOException, InterruptedException {
         AgentOptions options = options();
         if (!unmatched.isEmpty()) {
-            throw MisplacedOptions.refusal(commandLine(), unmatched, mount.get(), buckets);
+            throw MisplacedOptions.refusal(commandLine(), unmatched, mount.get());
         }
-        buckets.forMount(ArchiveTarget.mountPoint(mount.get()));
         try (Host host = Host.system()) {
-            Agent agent = new Agent(
-                    place -> Storages.openStore(place, buckets, host),
-                    options,
-                    host,
-                    ArchiveTarget.log(commandLine().getCommandSpec()),
-                    new Mounts(),
-                    TapeWork.of(TapeAccess.ofHost()));
-            Signals.on("TERM", agent::stop);
-            Signals.on("INT", agent::stop);
-            return agent.run() ? 0 : Failures.FAILED;
+            AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
+            try (QuotaThread quotas = new QuotaThread(mount.get(), host, log::info)) {
+                Agent agent = MountAgent.create(options, host, log, quotas);
+                Signals.on("TERM", agent::stop);
+                Signals.on("INT", agent::stop);
+                if (once && !dryRun && onlyCounts(quotas)) {
+                    return 0;
+                }
+                AtomicBoolean died = new AtomicBoolean();
+                if (options.isService()) {
+                    quotas.start(() -> {
+                        died.set(true);
+                        agent.stop();
+                    });
+                }
+                return agent.run() && !died.get() ? 0 : Failures.FAILED;
+            }
         }
     }
 
-    private static final class Mounts implements Agent.Opener {
-        @Override
-        public Volume open(String path) throws FsException {
-            return MountedVolume.supported(path);
-        }
-
-        @Override
-        public void check(Volume volume, List<ArchiveStore> targets) throws FsException {
-            for (ArchiveStore store : targets) {
-                for (Path directory : store.directories()) {
-                    ArchiveTarget.requireOutside(volume, directory);
-                }
+    /** Brings the sums of the quotas up to date, if there are any. Returns whether the volume has no other work. */
+    private boolean onlyCounts(QuotaThread quotas) throws FsException, IOException, InterruptedException {
+        try (Volume volume = MountedVolume.supported(mount.get())) {
+            boolean needed = quotas.isNeeded(volume);
+            if (needed) {
+                quotas.runOnce(volume);
             }
+            return needed && ArchiveSettings.read(volume).stores().isEmpty();
         }
     }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "Write the contents of released files back to the data device before programs need them.",
             "Without --store, any user can ask the agent to stage files that they own or may read."
                     + " The requests stay even if the command is stopped. If FILE is -, paths are read from"
-                    + " standard input.",
+                    + " standard input. If no agent runs, root's command runs one until the files are online.",
             "With --store or --all, the command stages the files itself, and needs an agent only for"
                     + " tape. It orders all cold copies at once, and waits for them. The exit code is 1 if the"
                     + " archive lacks a part of a file, or a file does not fit on the data device.",
@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  scoutfs archive stage results",
             "  find . -name '*.dat' -print0 | scoutfs archive stage -0 -",
-            "  scoutfs archive stage -p /mnt/volume --store /mnt/cold /mnt/volume/a/file"
+            "  scoutfs archive stage --store cold /mnt/volume/a/file"
         })
 public final class StageCommand extends RequestableCommand {
     @Option(
@@ -57,9 +57,7 @@ public final class StageCommand extends RequestableCommand {
 
     @Override
     int runWithoutStore(CommandSpec command, List<Path> named) throws FsException, IOException, InterruptedException {
-        return all || acceptOlder
-                ? super.runWithoutStore(command, named)
-                : requests.run(commandLine(), IndexMark.Kind.STAGE, named);
+        return all || acceptOlder ? super.runWithoutStore(command, named) : request(IndexMark.Kind.STAGE, named);
     }
 
     @Override

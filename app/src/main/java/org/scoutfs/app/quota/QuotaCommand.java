@@ -6,18 +6,17 @@ import picocli.CommandLine.Command;
 /** {@code scoutfs quota}. */
 @Command(
         name = "quota",
-        description = "Set and show limits of users, groups and projects, and keep their sums.",
+        description = "Set and show limits of users, groups and projects.",
         footer = {
             "",
             "Examples:",
-            "  scoutfs quota run -p /mnt/archive",
             "  scoutfs quota set -p /mnt/archive --user alice --size 1T --files 1M",
             "  scoutfs quota report -p /mnt/archive"
         },
-        subcommands = {SetCommand.class, ReportCommand.class, RunCommand.class})
+        subcommands = {SetCommand.class, ReportCommand.class})
 public final class QuotaCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
-        throw mistake("name what to do: set, report, run");
+        throw mistake("name what to do: set, report");
     }
 }

@@ -98,7 +98,7 @@ final class ReportCommand extends ListingCommand {
         }
         return age
                 + (report.damaged() > 0 ? "\nThey are incomplete: damaged files are not counted." : "")
-                + (isKept(report) ? "" : "\nNo service keeps them: root starts it with 'scoutfs quota run'.");
+                + (isKept(report) ? "" : "\nNo service keeps them: scoutfs@MOUNT does that once a limit is set.");
     }
 
     private static Row row(QuotaReport.Row row) {

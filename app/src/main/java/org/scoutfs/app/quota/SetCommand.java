@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         description = {
             "Set or lift the limits of a user, a group or a project.%n",
             "A limit that is not given stays as it is. A write fails when its file's user, group or project has reached"
-                    + " a limit. Limits need 'scoutfs quota run' on one host.%n"
+                    + " a limit. Limits need the service scoutfs@MOUNT on one host.%n"
         },
         footer = {
             "",
@@ -134,12 +134,13 @@ final class SetCommand extends CommandWithHelp implements Callable<Integer> {
             if (!IoctlFile.UNKNOWN.contains(e.errno())) {
                 throw e;
             }
-            warn("this mount cannot say whether a service keeps the sums; the limit needs 'scoutfs quota run'");
+            warn("this mount cannot say whether a service keeps the sums; the limit needs scoutfs@MOUNT");
             return;
         }
         if (!ReportCommand.isKept(report)) {
-            warn("no service keeps the sums, so the limit does not hold yet: systemctl enable --now"
-                    + " \"scoutfs-quota@$(systemd-escape -p MOUNTPOINT)\"");
+            warn("no service keeps the sums, so the limit does not hold yet. A running one begins within seconds;"
+                    + " else run: systemctl enable --now"
+                    + " \"scoutfs@$(systemd-escape -p MOUNTPOINT)\"");
         }
     }
 

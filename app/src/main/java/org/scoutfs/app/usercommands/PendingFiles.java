@@ -38,6 +38,9 @@ final class PendingFiles implements UserFiles.Visitor {
      */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** A running agent usually shows progress within this time. */
+    private static final long SERVER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final String NO_AGENT =
             "no archive agent runs on this host; waiting for one on any host. The requests stay if you end this"
                     + " command";
@@ -45,6 +48,7 @@ final class PendingFiles implements UserFiles.Visitor {
     private final IndexMark.Kind kind;
     private final UserReport report;
     private final HostClock clock;
+    private final Requests.Server server;
     private final Consumer<FileState> done;
     private final UserFiles polls;
     private final Deque<String> paths = new ArrayDeque<>();
@@ -58,7 +62,9 @@ final class PendingFiles implements UserFiles.Visitor {
     private boolean counting;
     private String lastReason = "";
 
-    PendingFiles(IndexMark.Kind kind, UserReport report, HostClock clock, Consumer<FileState> done) {
+    PendingFiles(
+            IndexMark.Kind kind, UserReport report, HostClock clock, Requests.Server server, Consumer<FileState> done) {
+        this.server = server;
         this.kind = kind;
         this.report = report;
         this.clock = clock;
@@ -100,6 +106,9 @@ final class PendingFiles implements UserFiles.Visitor {
             } else if (now - checkNanos > Math.max(STALL_NANOS, (now - progressNanos) / 2)) {
                 explain(paths.element());
                 checkNanos = clock.nanoTime();
+            }
+            if (now - progressNanos > SERVER_NANOS) {
+                server.ensure(paths.element());
             }
             long idleNanos = (now - progressNanos) / 32;
             batch = Math.clamp(

@@ -62,7 +62,8 @@ public final class RequestOptions {
      * @param kind STAGE or RELEASE
      * @return the exit code
      */
-    public int run(CommandLine command, IndexMark.Kind kind, List<Path> files) throws FsException, IOException {
+    public int run(CommandLine command, IndexMark.Kind kind, List<Path> files, Requests.Server server)
+            throws FsException, IOException {
         if (files.isEmpty()) {
             throw new ParameterException(command, "name files or directories, or - for a list on standard input");
         }
@@ -70,6 +71,6 @@ public final class RequestOptions {
         BulkOrder request = kind == IndexMark.Kind.STAGE ? BulkOrder.REQUEST_STAGE : BulkOrder.REQUEST_RELEASE;
         return cancel
                 ? Requests.run(command, options, paths, BulkOrder.CANCEL, kind.major(), false)
-                : Requests.run(command, options, paths, request, 0, !noWait);
+                : Requests.run(command, options, paths, request, 0, noWait ? null : server);
     }
 }

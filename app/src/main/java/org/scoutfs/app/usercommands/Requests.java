@@ -27,6 +27,13 @@ public final class Requests implements UserFiles.Visitor {
     private long queued;
     private long kept;
 
+    /** Sees to it that an agent serves the requests that a command waits for. */
+    @FunctionalInterface
+    public interface Server {
+        /** Is called again and again while the request for this file makes no progress. */
+        void ensure(String path) throws FsException;
+    }
+
     private Requests(BulkOrder order, long argument, UserReport report) {
         this.order = order;
         this.argument = argument;
@@ -42,10 +49,24 @@ public final class Requests implements UserFiles.Visitor {
     public static int run(
             CommandLine command, UserOptions options, List<String> paths, BulkOrder order, long argument, boolean wait)
             throws FsException, IOException {
+        return run(command, options, paths, order, argument, wait ? _ -> {} : null);
+    }
+
+    /** @param server null if the command does not wait */
+    static int run(
+            CommandLine command,
+            UserOptions options,
+            List<String> paths,
+            BulkOrder order,
+            long argument,
+            @Nullable Server server)
+            throws FsException, IOException {
         try (UserReport report = options.report(command, "ended by a signal; what was requested so far stays");
                 Host host = Host.system()) {
             Requests requests = new Requests(order, argument, report);
-            PendingFiles pending = wait ? new PendingFiles(requests.kind, report, host.clock(), requests::done) : null;
+            PendingFiles pending = server != null
+                    ? new PendingFiles(requests.kind, report, host.clock(), server, requests::done)
+                    : null;
             requests.pending = pending;
             report.startPhase("requested", 0, false);
             boolean isRequest = order == BulkOrder.REQUEST_STAGE || order == BulkOrder.REQUEST_RELEASE;

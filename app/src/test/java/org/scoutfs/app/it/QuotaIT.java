@@ -72,7 +72,7 @@ class QuotaIT {
         assertThat(succeeds("quota report")).contains("incomplete");
         assertThat(run("", "quota report -p " + dir).output()).contains("name a directory");
 
-        Process service = new ProcessBuilder(CommandJvm.command("quota", "run", "-p", root.toString()))
+        Process service = new ProcessBuilder(CommandJvm.command("archive", "run", "-p", root.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("service.log").toFile())
                 .start();
@@ -87,7 +87,7 @@ class QuotaIT {
             service.destroyForcibly();
         }
 
-        succeeds("quota run --once");
+        succeeds("archive run --once");
         assertThat(run(AS_USER, "quota report --json").output().lines())
                 .hasSize(3)
                 .first()

@@ -40,8 +40,8 @@ class ServicesIT {
     private static final String VOLUME = """
         path=/run/my-volume
         mount=$(systemd-escape -p --suffix=mount $path)
-        [[ $name != requests ]] || path+=/share/requests
-        unit=$(systemd-escape -p --template=scoutfs-$name@.service $path)
+        [[ $name != scoutfs-requests ]] || path+=/share/requests
+        unit=$(systemd-escape -p --template=$name@.service $path)
         printf '%s\\n' [Mount] What=tmpfs Type=tmpfs Where=/run/my-volume > "/run/units/$mount"
         mkdir /run/my-volume "/run/units/$unit.d"
         printf '%s\\n' [Service] RestartSec=0 > "/run/units/$unit.d/soon.conf"
@@ -85,33 +85,59 @@ class ServicesIT {
         configure("archive-mnt-my\\x2dvolume", "SCOUTFS_ARCHIVE_OPTIONS=\"--ca-bundle /of/my-volume\"");
         configure("archive-mnt-two\\x20words", "SCOUTFS_ARCHIVE_OPTIONS=\"--ca-bundle /of/words\"");
 
-        assertThat(started("archive", "/mnt/plain")).isEqualTo("archive|run|-p|/mnt/plain|--ca-bundle|/of/plain|");
-        assertThat(started("archive", "/mnt/my-volume"))
-                .isEqualTo("archive|run|-p|/mnt/my-volume|--ca-bundle|/of/my-volume|");
-        assertThat(started("archive", "/mnt/two words"))
-                .isEqualTo("archive|run|-p|/mnt/two words|--ca-bundle|/of/words|");
-        assertThat(started("archive", "/mnt/an-other")).isEqualTo("archive|run|-p|/mnt/an-other|--ca-bundle|/of/all|");
+        assertThat(started("/mnt/plain")).isEqualTo("archive|run|-p|/mnt/plain|--ca-bundle|/of/plain|");
+        assertThat(started("/mnt/my-volume")).isEqualTo("archive|run|-p|/mnt/my-volume|--ca-bundle|/of/my-volume|");
+        assertThat(started("/mnt/two words")).isEqualTo("archive|run|-p|/mnt/two words|--ca-bundle|/of/words|");
+        assertThat(started("/mnt/an-other")).isEqualTo("archive|run|-p|/mnt/an-other|--ca-bundle|/of/all|");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"prune", "scrub", "verify"})
+    @ValueSource(strings = {"scoutfs-prune", "scoutfs-scrub", "scoutfs-verify"})
     void anUpgradeEndsTheJobOfAnEarlierVersionAndDisablesItsTimer(String name) throws Exception {
         assertThat(withVolume(name, """
-            printf '%%s\\n' [Service] Type=oneshot ExecStart=/usr/bin/scoutfs > /run/units/scoutfs-$name@.service
-            printf '%%s\\n' [Timer] OnCalendar=daily > /run/units/scoutfs-$name@.timer
+            printf '%%s\\n' [Service] Type=oneshot ExecStart=/usr/bin/scoutfs > /run/units/$name@.service
+            printf '%%s\\n' [Timer] OnCalendar=daily > /run/units/$name@.timer
             timer=${unit%%.service}.timer
             mount -t tmpfs tmpfs /etc/systemd/system
             mkdir /etc/systemd/system/timers.target.wants
-            ln -s /run/units/scoutfs-$name@.timer "/etc/systemd/system/timers.target.wants/$timer"
+            ln -s /run/units/$name@.timer "/etc/systemd/system/timers.target.wants/$timer"
             systemctl start "$mount" "$timer"
             systemctl start --no-block "$unit"
             called
-            rm /run/units/scoutfs-$name@.*
+            rm /run/units/$name@.*
             eval "$(grep 'scrub,verify\\|daemon-reload' '%s')"
-            systemctl list-units --plain --no-legend "scoutfs-$name@*"
+            systemctl list-units --plain --no-legend "$name@*"
             ls /etc/systemd/system/timers.target.wants
             """.formatted(ROOT.resolve("packaging/package/hook"))))
                 .containsExactly("mounted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scoutfs-archive", "scoutfs-quota"})
+    void anUpgradeReplacesAFormerService(String name) throws Exception {
+        assertThat(withVolume(name, """
+            printf '%%s\\n' [Service] ExecStart=/usr/bin/scoutfs > /run/units/$name@.service
+            mount -t tmpfs tmpfs /etc/systemd/system
+            mkdir /etc/systemd/system/{multi-user.target.wants,scoutfs-archive@.service.d}
+            ln -s /run/units/$name@.service "/etc/systemd/system/multi-user.target.wants/$unit"
+            systemctl start "$mount" "$unit"
+            called
+            rm /run/units/$name@.service
+            here=/usr/lib/scoutfs
+            eval "$(sed -n '/^stop_former_services/,/^}/p' '%1$s')"
+            eval "$(grep 'replace-units\\|stop_former_services$\\|daemon-reload\\|systemctl start' '%1$s')"
+            called
+            systemctl list-units --plain --no-legend --state=active 'scoutfs*' | cut -d' ' -f1
+            cd /etc/systemd/system
+            ls -d *.d
+            find . -type l -printf '%%f %%l\\n'
+            """.formatted(ROOT.resolve("packaging/package/hook"))))
+                .containsExactly(
+                        "mounted",
+                        "mounted",
+                        "scoutfs@run-my\\x2dvolume.service",
+                        "scoutfs@.service.d",
+                        "scoutfs@run-my\\x2dvolume.service /usr/lib/systemd/system/scoutfs@.service");
     }
 
     @Test
@@ -128,7 +154,7 @@ class ServicesIT {
     void anAgentNeedsNoConfiguration() throws Exception {
         Files.deleteIfExists(dir.resolve("etc/scoutfs/archive.conf"));
 
-        assertThat(started("archive", "/mnt/bare")).isEqualTo("archive|run|-p|/mnt/bare|");
+        assertThat(started("/mnt/bare")).isEqualTo("archive|run|-p|/mnt/bare|");
     }
 
     @ParameterizedTest
@@ -165,7 +191,7 @@ class ServicesIT {
         try (Stream<Path> files = Files.list(ROOT.resolve("packaging"))) {
             return files.map(file -> file.getFileName().toString())
                     .filter(file -> file.endsWith("@.service"))
-                    .map(file -> file.substring("scoutfs-".length(), file.indexOf('@')))
+                    .map(file -> file.substring(0, file.indexOf('@')))
                     .sorted()
                     .toList();
         }
@@ -179,13 +205,12 @@ class ServicesIT {
     @Test
     void servicesStartWithEveryBootThatHasSeveralUsers() throws Exception {
         String root = "--root=" + dir;
-        run("systemctl", root, "enable", "scoutfs-fenced", "scoutfs-metrics", "scoutfs-archive@a", "scoutfs-quota@a");
+        run("systemctl", root, "enable", "scoutfs-fenced", "scoutfs-metrics", "scoutfs@a");
 
         assertThat(dir.resolve("etc/systemd/system/multi-user.target.wants"))
                 .isDirectoryContaining("glob:**/scoutfs-fenced.service")
                 .isDirectoryContaining("glob:**/scoutfs-metrics.service")
-                .isDirectoryContaining("glob:**/scoutfs-quota@a.service")
-                .isDirectoryContaining("glob:**/scoutfs-archive@a.service");
+                .isDirectoryContaining("glob:**/scoutfs@a.service");
     }
 
     @Test
@@ -221,13 +246,13 @@ class ServicesIT {
         Files.writeString(dir.resolve("etc/scoutfs/" + name + ".conf"), line + "\n");
     }
 
-    /** The words with which the service {@code scoutfs-NAME@} of a mount calls the command. */
-    private static String started(String name, String mount) throws Exception {
+    /** The words with which the service of a mount calls the command. */
+    private static String started(String mount) throws Exception {
         return on("""
-            systemctl --user start "$(systemd-escape -p --template=scoutfs-%1$s@.service '%2$s')"
+            systemctl --user start "$(systemd-escape -p --template=scoutfs@.service '%s')"
             until [[ -e /run/called ]]; do sleep 0.05; done
             cat /run/called
-            """.formatted(name, mount));
+            """.formatted(mount));
     }
 
     private static String on(String commands) throws Exception {

@@ -14,7 +14,7 @@ mount -t overlay overlay -o "lowerdir=$installed/etc:/etc" /etc
 mount -t overlay overlay -o "lowerdir=$installed/usr:/usr" /usr
 mount -t tmpfs tmpfs /run
 mkdir -p /run/systemd/system /run/units /run/session
-ln -s /usr/lib/systemd/system/scoutfs-* /run/units/
+ln -s /usr/lib/systemd/system/scoutfs* /run/units/
 export XDG_RUNTIME_DIR=/run/session SYSTEMD_UNIT_PATH=/run/units:
 /usr/lib/systemd/systemd --user --unit=basic.target > /run/log 2>&1 < /dev/null &
 until [[ -S /run/session/systemd/private ]]; do

@@ -89,8 +89,8 @@ public final class NamedReleases {
             case KEPT -> "it is being staged";
             case EXECUTED -> "it is being executed";
             case CHANGED -> "it is being changed";
-            case NEVER -> "its rule keeps it online: see 'scoutfs archive explain'";
-            case PINNED -> "it is pinned: see 'scoutfs archive unpin'";
+            case NEVER -> "its rule keeps it online: see 'scoutfs archive state --explain'";
+            case PINNED -> "it is pinned: see 'scoutfs archive pin --cancel'";
             case WRONG_SUM -> "its copy does not have the SHA-256 that was given for it";
         };
         complete &= problem == null;

@@ -15,10 +15,10 @@ import org.scoutfs.archive.store.StoreOpener;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.Pressure;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 
 /**
@@ -254,7 +254,8 @@ public final class Agent {
     }
 
     private void report(Exception noStore) {
-        String reason = noStore instanceof FsException fs ? Failures.line(fs) : Reason.of(noStore);
+        String advice = Advice.of(noStore);
+        String reason = SessionThreads.reason(noStore) + (advice.isEmpty() ? "" : "; " + advice);
         if (!reason.equals(reported)) {
             reported = reason;
             log.problem("the agent has no store to work with, will try again: " + reported);

@@ -44,30 +44,25 @@ final class AuditLog {
             "secure on",
             "secure off",
             "secure new-secret",
-            "secure accept-open",
             "quota set",
             "quota-add",
             "quota-del",
             "quota-wipe",
             "quota-restore",
-            "archive adopt",
             "archive prune",
             "archive restore",
+            "archive rollback",
             "archive store add",
             "archive store accept",
-            "archive store accept-fewer",
             "archive store retire",
             "archive store lose",
             "archive store rewind",
-            "archive store confirm-key",
             "tape label",
-            "tape lose",
             "tape repack",
             "tape rebuild",
             "tape selftest",
-            "tape attach",
             "tape export",
-            "tape disable");
+            "tape set");
 
     /** These change something only with an option that matches. */
     private static final Map<String, String> WITH_OPTION = Map.of(

@@ -12,7 +12,6 @@ import org.scoutfs.app.demo.DemoCommand;
 import org.scoutfs.app.fenced.FencedCommand;
 import org.scoutfs.app.locks.LocksCommand;
 import org.scoutfs.app.man.CompletionCommand;
-import org.scoutfs.app.man.ManPageCommand;
 import org.scoutfs.app.metrics.MetricsCommand;
 import org.scoutfs.app.mount.MountCommand;
 import org.scoutfs.app.mount.RestartCommand;
@@ -45,80 +44,81 @@ import org.scoutfs.app.unmounted.SuperBlockCommands;
  * needs: all of them cost a tenth of a second.
  */
 enum CommandTable {
-    DEMO(Group.CORE, "demo", DemoCommand.class),
-    MKFS(Group.CORE, "mkfs", MkfsCommand.class),
-    MOUNT(Group.CORE, "mount", MountCommand.class),
-    UMOUNT(Group.CORE, "umount", UmountCommand.class),
-    RESTART(Group.CORE, "restart", RestartCommand.class),
-    DF(Group.CORE, "df", VolumeCommands.Df.class),
-    STATUS(Group.CORE, "status", StatusCommand.class),
-    MOUNTS(Group.CORE, "mounts", MountsCommand.class),
-    QUORUM(Group.CORE, "quorum", QuorumCommand.class),
-    FENCED(Group.CORE, "fenced", FencedCommand.class),
-    CHECK(Group.CORE, "check", CheckCommands.Check.class),
-    SCRUB(Group.CORE, "scrub", ScrubCommand.class),
-    REPAIR(Group.CORE, "repair", CheckCommands.Repair.class),
-    SECURE(Group.CORE, "secure", SecureCommand.class),
-    CHANGE_FORMAT_VERSION(Group.CORE, "change-format-version", SuperBlockCommands.FormatVersionChange.class),
-    CHANGE_QUORUM_CONFIG(Group.CORE, "change-quorum-config", SuperBlockCommands.QuorumConfigChange.class),
-    PREPARE_EMPTY_DATA_DEVICE(Group.CORE, "prepare-empty-data-device", SuperBlockCommands.EmptyDataDevice.class),
-    COPY(Group.CORE, "copy", CopyCommand.class),
-    REMOVE(Group.CORE, "remove", RemoveCommand.class),
-    USAGE(Group.CORE, "usage", UsageCommand.class),
-    COUNTERS(Group.CORE, "counters", VolumeCommands.Counters.class),
-    TOP(Group.CORE, "top", TopCommand.class),
-    LOCKS(Group.CORE, "locks", LocksCommand.class),
-    METRICS(Group.CORE, "metrics", MetricsCommand.class),
-    SUPPORT(Group.CORE, "support", SupportCommand.class),
-    RESIZE_DEVICES(Group.CORE, "resize-devices", VolumeCommands.ResizeDevices.class),
-    QUOTA(Group.CORE, "quota", QuotaCommand.class),
-    QUOTA_ADD(Group.CORE, "quota-add", QuotaCommands.Add.class),
-    QUOTA_DEL(Group.CORE, "quota-del", QuotaCommands.Delete.class),
-    QUOTA_LIST(Group.CORE, "quota-list", QuotaCommands.Listing.class),
-    QUOTA_WIPE(Group.CORE, "quota-wipe", QuotaCommands.Wipe.class),
-    QUOTA_RESTORE(Group.CORE, "quota-restore", QuotaCommands.Restore.class),
+    DEMO(Group.VOLUME, "demo", DemoCommand.class),
+    MOUNT(Group.VOLUME, "mount", MountCommand.class),
+    UMOUNT(Group.VOLUME, "umount", UmountCommand.class),
+    RESTART(Group.VOLUME, "restart", RestartCommand.class),
+    SECURE(Group.VOLUME, "secure", SecureCommand.class),
+    QUOTA(Group.VOLUME, "quota", QuotaCommand.class),
+
+    ARCHIVE(Group.FILES, "archive", ArchiveCommand.class),
+    TAPE(Group.FILES, "tape", TapeCommand.class),
+    COPY(Group.FILES, "copy", CopyCommand.class),
+    REMOVE(Group.FILES, "remove", RemoveCommand.class),
+    USAGE(Group.FILES, "usage", UsageCommand.class),
+
+    STATUS(Group.WATCHING, "status", StatusCommand.class),
+    MOUNTS(Group.WATCHING, "mounts", MountsCommand.class),
+    QUORUM(Group.WATCHING, "quorum", QuorumCommand.class),
+    TOP(Group.WATCHING, "top", TopCommand.class),
+    LOCKS(Group.WATCHING, "locks", LocksCommand.class),
+    METRICS(Group.WATCHING, "metrics", MetricsCommand.class),
+
+    FENCED(Group.TROUBLE, "fenced", FencedCommand.class),
+    CHECK(Group.TROUBLE, "check", CheckCommands.Check.class),
+    SCRUB(Group.TROUBLE, "scrub", ScrubCommand.class),
+    REPAIR(Group.TROUBLE, "repair", CheckCommands.Repair.class),
+    SUPPORT(Group.TROUBLE, "support", SupportCommand.class),
+    IMAGE(Group.TROUBLE, "image", ImageCommand.class),
 
     HELP(Group.INFORMATION, "help", HelpCommand.class),
     COMPLETION(Group.INFORMATION, "completion", CompletionCommand.class),
-    MAN_PAGE(Group.INFORMATION, "man-page", ManPageCommand.class),
-    STAT(Group.INFORMATION, "stat", AttributeCommands.Stat.class),
-    STATFS(Group.INFORMATION, "statfs", VolumeCommands.Statfs.class),
-    GET_ATTR_X(Group.INFORMATION, "get-attr-x", AttributeCommands.GetAttrX.class),
-    SET_ATTR_X(Group.INFORMATION, "set-attr-x", AttributeCommands.SetAttrX.class),
-    GET_FIEMAP(Group.INFORMATION, "get-fiemap", ContentsCommands.GetFiemap.class),
-    INO_PATH(Group.INFORMATION, "ino-path", InodeCommands.InoPaths.class),
-    GET_REFERRING_ENTRIES(Group.INFORMATION, "get-referring-entries", InodeCommands.ReferringEntries.class),
-    LIST_HIDDEN_XATTRS(Group.INFORMATION, "list-hidden-xattrs", AttributeCommands.HiddenXattrs.class),
 
-    SEARCH_XATTRS(Group.SEARCH, "search-xattrs", InodeCommands.SearchXattrs.class),
-    READ_XATTR_INDEX(Group.SEARCH, "read-xattr-index", InodeCommands.ReadXattrIndex.class),
-    READ_XATTR_TOTALS(Group.SEARCH, "read-xattr-totals", InodeCommands.ReadXattrTotals.class),
-    WALK_INODES(Group.SEARCH, "walk-inodes", InodeCommands.WalkInodes.class),
-
-    ARCHIVE(Group.ARCHIVE, "archive", ArchiveCommand.class),
-    TAPE(Group.ARCHIVE, "tape", TapeCommand.class),
-    DATA_WAITING(Group.ARCHIVE, "data-waiting", DataWaitCommands.Waits.class),
-    DATA_WAIT_ERR(Group.ARCHIVE, "data-wait-err", DataWaitCommands.EndWaits.class),
-    RELEASE(Group.ARCHIVE, "release", ContentsCommands.Release.class),
-    STAGE(Group.ARCHIVE, "stage", ContentsCommands.Stage.class),
-    MOVE_BLOCKS(Group.ARCHIVE, "move-blocks", ContentsCommands.MoveBlocks.class),
-    PUNCH_OFFLINE(Group.ARCHIVE, "punch-offline", ContentsCommands.PunchOffline.class),
-    SETATTR(Group.ARCHIVE, "setattr", AttributeCommands.Setattr.class),
-
-    IMAGE(Group.DEBUGGING, "image", ImageCommand.class),
-    GET_ALLOCATED_INOS(Group.DEBUGGING, "get-allocated-inos", InodeCommands.AllocatedInos.class),
-    PRINT(Group.DEBUGGING, "print", PrintCommand.class);
+    CHANGE_FORMAT_VERSION(Group.MODULE, "change-format-version", SuperBlockCommands.FormatVersionChange.class),
+    CHANGE_QUORUM_CONFIG(Group.MODULE, "change-quorum-config", SuperBlockCommands.QuorumConfigChange.class),
+    COUNTERS(Group.MODULE, "counters", VolumeCommands.Counters.class),
+    DATA_WAIT_ERR(Group.MODULE, "data-wait-err", DataWaitCommands.EndWaits.class),
+    DATA_WAITING(Group.MODULE, "data-waiting", DataWaitCommands.Waits.class),
+    DF(Group.MODULE, "df", VolumeCommands.Df.class),
+    GET_ALLOCATED_INOS(Group.MODULE, "get-allocated-inos", InodeCommands.AllocatedInos.class),
+    GET_ATTR_X(Group.MODULE, "get-attr-x", AttributeCommands.GetAttrX.class),
+    GET_FIEMAP(Group.MODULE, "get-fiemap", ContentsCommands.GetFiemap.class),
+    GET_REFERRING_ENTRIES(Group.MODULE, "get-referring-entries", InodeCommands.ReferringEntries.class),
+    INO_PATH(Group.MODULE, "ino-path", InodeCommands.InoPaths.class),
+    LIST_HIDDEN_XATTRS(Group.MODULE, "list-hidden-xattrs", AttributeCommands.HiddenXattrs.class),
+    MKFS(Group.MODULE, "mkfs", MkfsCommand.class),
+    MOVE_BLOCKS(Group.MODULE, "move-blocks", ContentsCommands.MoveBlocks.class),
+    PREPARE_EMPTY_DATA_DEVICE(Group.MODULE, "prepare-empty-data-device", SuperBlockCommands.EmptyDataDevice.class),
+    PRINT(Group.MODULE, "print", PrintCommand.class),
+    PUNCH_OFFLINE(Group.MODULE, "punch-offline", ContentsCommands.PunchOffline.class),
+    QUOTA_ADD(Group.MODULE, "quota-add", QuotaCommands.Add.class),
+    QUOTA_DEL(Group.MODULE, "quota-del", QuotaCommands.Delete.class),
+    QUOTA_LIST(Group.MODULE, "quota-list", QuotaCommands.Listing.class),
+    QUOTA_RESTORE(Group.MODULE, "quota-restore", QuotaCommands.Restore.class),
+    QUOTA_WIPE(Group.MODULE, "quota-wipe", QuotaCommands.Wipe.class),
+    READ_XATTR_INDEX(Group.MODULE, "read-xattr-index", InodeCommands.ReadXattrIndex.class),
+    READ_XATTR_TOTALS(Group.MODULE, "read-xattr-totals", InodeCommands.ReadXattrTotals.class),
+    RELEASE(Group.MODULE, "release", ContentsCommands.Release.class),
+    RESIZE_DEVICES(Group.MODULE, "resize-devices", VolumeCommands.ResizeDevices.class),
+    SEARCH_XATTRS(Group.MODULE, "search-xattrs", InodeCommands.SearchXattrs.class),
+    SET_ATTR_X(Group.MODULE, "set-attr-x", AttributeCommands.SetAttrX.class),
+    SETATTR(Group.MODULE, "setattr", AttributeCommands.Setattr.class),
+    STAGE(Group.MODULE, "stage", ContentsCommands.Stage.class),
+    STAT(Group.MODULE, "stat", AttributeCommands.Stat.class),
+    STATFS(Group.MODULE, "statfs", VolumeCommands.Statfs.class),
+    WALK_INODES(Group.MODULE, "walk-inodes", InodeCommands.WalkInodes.class);
 
     /** Those that most people need. */
     static final List<CommandTable> MAIN = List.of(MKFS, MOUNT, UMOUNT, STATUS, TOP, DF, CHECK, ARCHIVE, COPY, DEMO);
 
     /** A heading of the usage. */
     enum Group {
-        CORE("Core admin"),
-        INFORMATION("Additional Information"),
-        SEARCH("Search Acceleration"),
-        ARCHIVE("Archival Agent Support"),
-        DEBUGGING("Debugging commands");
+        VOLUME("Mounts and volumes"),
+        FILES("Files and their archive"),
+        WATCHING("Watching"),
+        TROUBLE("Faults"),
+        INFORMATION("Help"),
+        MODULE("Commands of the kernel module's utilities");
 
         private final String title;
 
@@ -161,7 +161,7 @@ enum CommandTable {
 
     /** Its answer is about all commands. */
     boolean needsAll() {
-        return this == HELP || this == COMPLETION || this == MAN_PAGE;
+        return this == HELP || this == COMPLETION;
     }
 
     static @Nullable CommandTable of(String name) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
         name = "help",
         helpCommand = true,
         description = "Show the most important commands, all commands, or the help of one.",
-        footer = {"", "Examples:", "  scoutfs help --all", "  scoutfs help mkfs", "  scoutfs help quorum status"})
+        footer = {"", "Examples:", "  scoutfs help --all", "  scoutfs help mkfs", "  scoutfs help archive state"})
 final class HelpCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before run

@@ -68,9 +68,9 @@ class AdviceTest {
 
     @Test
     void aCommandWithinACommandIsCalledByBothNames() {
-        assertThat(run("quorum status @nothing").err())
-                .endsWith("\nscoutfs: quorum status failed: No such file or directory (2)\n");
-        assertThat(run("quorum status --frob").err()).contains("Try `quorum status --help'");
+        assertThat(run("secure on -F @nothing").err())
+                .endsWith("\nscoutfs: secure on failed: No such file or directory (2)\n");
+        assertThat(run("secure on --frob").err()).contains("Try `secure on --help'");
     }
 
     @Test

@@ -24,7 +24,7 @@ class AuditLogTest {
                 "archive verify --all --repair",
                 "archive store rewind s3://b --to 1h",
                 "remove a",
-                "tape lose A1",
+                "tape export A1",
                 "repair --apply m d"
             })
     void logsChanges(String line) {
@@ -38,7 +38,7 @@ class AuditLogTest {
                 "archive prune --help",
                 "archive settings -p /m --json",
                 "archive rules",
-                "archive store list",
+                "archive state",
                 "archive store set a",
                 "df"
             })

@@ -50,7 +50,8 @@ class CommandTableTest {
 
         assertThat(result.exitCode()).isEqualTo(words.startsWith("no") ? 1 : 0);
         String usage = result.out() + result.err();
-        assertThat(usage.contains("Debugging commands:\n")).isEqualTo(all);
+        assertThat(usage.contains("Commands of the kernel module's utilities:\n"))
+                .isEqualTo(all);
         assertThat(usage.contains("'scoutfs --help --all' shows")).isEqualTo(!all);
         for (CommandTable command : CommandTable.values()) {
             assertThat(usage.lines().anyMatch(line -> (line.strip() + " ").startsWith(command.commandName() + " ")))
@@ -61,8 +62,8 @@ class CommandTableTest {
 
     @Test
     void helpNamesACommandThatIsNotThere() {
-        assertThat(InProcess.run("help", "quorum", "status").out()).startsWith("Usage: scoutfs quorum status");
-        InProcess.Result unknown = InProcess.run("help", "quorum", "mkfs");
+        assertThat(InProcess.run("help", "secure", "on").out()).startsWith("Usage: scoutfs secure on");
+        InProcess.Result unknown = InProcess.run("help", "secure", "mkfs");
         assertThat(unknown.exitCode()).isEqualTo(1);
         assertThat(unknown.err()).isEqualTo("scoutfs: Unknown subcommand 'mkfs'.\n");
     }

@@ -12,7 +12,7 @@ class HelpLayoutTest {
     @Test
     void commonOptionsComeFirst() {
         assertThat(InProcess.run("archive", "run", "--help").out())
-                .containsSubsequence("  -p, --path", "  --once", "  --poll-ms", "  --region", "  -?, --help");
+                .containsSubsequence("  -p, --path", "  --once", "  --poll-ms", "  -?, --help");
     }
 
     @Test

@@ -31,7 +31,7 @@ import picocli.CommandLine.Model.OptionSpec;
 @Tag("slow")
 class TypedWordsTest {
     /** These would do something. */
-    private static final Set<String> NOT_RUN = Set.of("demo", "simulate", "support", "help", "completion", "man-page");
+    private static final Set<String> NOT_RUN = Set.of("demo", "simulate", "support", "help", "completion");
 
     private static final List<String> WRONG = List.of(
             "",

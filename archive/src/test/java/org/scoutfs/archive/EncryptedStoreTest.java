@@ -82,7 +82,7 @@ class EncryptedStoreTest {
     void aKeyCountsAsUncopiedUnlessTheVolumeKnowsBetter() throws IOException {
         ArchiveStore store = create(TestKeys.KEY.publicKey());
 
-        assertThatThrownBy(() -> ArchiveSettings.NONE.requireKeyCopy(store)).hasMessageContaining("confirm-key");
+        assertThatThrownBy(() -> ArchiveSettings.NONE.requireKeyCopy(store)).hasMessageContaining("--key-copy");
         ArchiveSettings.NONE.with(TestKeys.confirmed(store, "far", "/far")).requireKeyCopy(store);
     }
 

@@ -42,7 +42,7 @@ public final class TestKeys {
         }
     }
 
-    /** Returns the entry that a volume has after {@code store add} and {@code confirm-key}. */
+    /** Returns the entry that a volume has after {@code store add} and {@code store set --key-copy}. */
     public static KnownStore confirmed(ArchiveStore store, String name, String place) {
         return new KnownStore(store.id(), name, place, KnownStore.State.ACTIVE, 0, 0)
                 .withKey(new KnownKey(store.publicKey(), !store.publicKey().isEmpty()));

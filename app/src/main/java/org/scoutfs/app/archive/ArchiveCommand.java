@@ -1,9 +1,6 @@
 package org.scoutfs.app.archive;
 
 import org.scoutfs.app.requestfiles.RequestsCommand;
-import org.scoutfs.app.usercommands.StateCommand;
-import org.scoutfs.app.usercommands.SumsCommand;
-import org.scoutfs.app.usercommands.UnpinCommand;
 import org.scoutfs.common.command.CommandWithHelp;
 import picocli.CommandLine.Command;
 
@@ -20,7 +17,7 @@ import picocli.CommandLine.Command;
             "  scoutfs archive store add -p /mnt/volume cold /mnt/cold",
             "  scoutfs archive settings -p /mnt/volume --release-after 30d --high-water 85",
             "  scoutfs archive run -p /mnt/volume",
-            "  scoutfs archive status -p /mnt/volume"
+            "  scoutfs archive state /mnt/volume/results"
         },
         subcommands = {
             StoreCommand.class,
@@ -31,24 +28,20 @@ import picocli.CommandLine.Command;
             ReleaseCommand.class,
             StageCommand.class,
             StateCommand.class,
-            SumsCommand.class,
             PinCommand.class,
-            UnpinCommand.class,
             RulesCommand.class,
-            ExplainCommand.class,
             LogCommand.class,
             LsCommand.class,
             DeletedCommand.class,
             UndeleteCommand.class,
             RequestsCommand.class,
             RestoreCommand.class,
-            AdoptCommand.class,
             PruneCommand.class
         })
 public final class ArchiveCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
-        throw mistake("name what to do: store, settings, run, status, verify, release, stage, state, sums, pin, unpin,"
-                + " rules, explain, log, ls, deleted, undelete, requests, restore, adopt, prune");
+        throw mistake("name what to do: "
+                + String.join(", ", commandLine().getSubcommands().keySet()));
     }
 }

@@ -37,6 +37,7 @@ import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -66,6 +67,15 @@ public final class ArchiveTarget {
 
     @Mixin
     private StoreOptions stores = new StoreOptions();
+
+    /** Returns the target of a command that has one store as its operand. A place needs no volume at that path. */
+    static ArchiveTarget of(CommandLine command, String mountPath, String store) {
+        ArchiveTarget target = new ArchiveTarget();
+        target.spec = command.getCommandSpec();
+        target.volume = command.getParseResult().hasMatchedOption("--path") ? mountPath : null;
+        target.stores.name(store);
+        return target;
+    }
 
     /** Returns a path within the mount. Only opening it shows whether a volume is there. */
     public String mountPath() {

@@ -41,6 +41,24 @@ final class KeyFiles {
         }
     }
 
+    /** Throws unless a file is a copy of the key of a store, and survives the loss of the hosts. */
+    static void requireCopy(Path copy, Path mount, KnownStore store) throws FsException, IOException {
+        String wanted = store.key().publicKey();
+        if (wanted.isEmpty()) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "the volume knows no key of the store " + store.shown(),
+                    new Advice("only a store from 'scoutfs archive store add --key' has one"));
+        }
+        if (Keyring.read(copy).stream().map(AgeKey::publicKey).noneMatch(wanted::equals)) {
+            throw new FsException(
+                    Errno.EINVAL,
+                    "that is not the key of the store " + store.shown(),
+                    new Advice("its public key is " + wanted));
+        }
+        requireApart(copy, mount, store);
+    }
+
     /** Throws if a key file would be lost with the hosts' keys, the volume or the store, or at the next boot. */
     static void requireApart(Path copy, Path mount, KnownStore store) throws FsException, IOException {
         if (FailureDomain.of(copy).equals(FailureDomain.MEMORY)) {

@@ -74,11 +74,8 @@ final class NewStoreOptions {
                     + " the store is encrypted, and can forge answers.")
     private boolean insecureHttp;
 
-    @Option(
-            order = HelpLayout.RARE,
-            names = "--insecure-public",
-            description = "Allow a store without encryption in a bucket that anybody can read without keys.")
-    private boolean insecurePublic;
+    @Mixin
+    PublicOption exposure = new PublicOption();
 
     @Mixin
     private BatchOptions batches = new BatchOptions();
@@ -110,10 +107,6 @@ final class NewStoreOptions {
         Attachment _ = attachment();
     }
 
-    boolean allowsPublic() {
-        return insecurePublic;
-    }
-
     /** Refuses plain HTTP beyond loopback, unless the user has asked for it or the volume has this place already. */
     void requireTls(String fullPlace, ArchiveSettings settings) throws FsException {
         String server = S3Kind.plainServer(fullPlace);
@@ -130,24 +123,6 @@ final class NewStoreOptions {
         }
     }
 
-    static FsException isPublic(String place) {
-        return new FsException(
-                Errno.EPERM,
-                StorageKinds.withoutOptions(place) + " answers requests without keys, so anybody could read all files",
-                new Advice("remove the anonymous access from the bucket, encrypt a new store with --key, or give"
-                        + " --insecure-public"));
-    }
-
-    /** Comes before the store is made, because an existing store cannot get a key. */
-    private void requirePrivate(ObjectStorage storage, KnownKey key) throws FsException, IOException {
-        if (storage.isRemote() && !insecurePublic && key.publicKey().isEmpty()) {
-            NewStore.requireEmpty(storage);
-            if (storage.isPublic()) {
-                throw isPublic(storage.location());
-            }
-        }
-    }
-
     private @Nullable Attachment attachment() {
         return tape == null ? null : batches.with(tape.equals(ONLY_DEVICE) ? null : tape);
     }
@@ -159,14 +134,14 @@ final class NewStoreOptions {
         NewStore made = new NewStore(host.random().nextNonZeroLong(), volume.fsid(), packs, key.publicKey());
         try (ObjectStorage control = open(place, options, volume, host)) {
             TapeSettings settings = tapeSettings(volume, host);
-            requirePrivate(control, key);
+            exposure.requirePrivate(control, key);
             if (settings != null) {
                 made.create(control, settings);
             } else if (contents == null) {
                 made.create(control);
             } else {
                 try (ObjectStorage other = open(Storages.fullPlace(contents, options), options, volume, host)) {
-                    requirePrivate(other, key);
+                    exposure.requirePrivate(other, key);
                     made.create(control, other);
                     warnOfServer(other, log);
                 }

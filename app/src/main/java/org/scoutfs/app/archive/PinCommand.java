@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  scoutfs archive pin --for 2w results",
-            "  scoutfs archive pin --until 2030-03-01 results/a.dat"
+            "  scoutfs archive pin --until 2030-03-01 results/a.dat",
+            "  scoutfs archive pin --cancel results"
         })
 final class PinCommand extends CommandWithHelp implements Callable<Integer> {
     @Mixin
@@ -53,12 +54,20 @@ final class PinCommand extends CommandWithHelp implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Return without waiting until offline files are staged.")
     private boolean noWait;
 
+    @Option(names = "--cancel", description = "Remove your pins. Root removes the pins of all users.")
+    private boolean cancel;
+
     @Parameters(arity = "1..*", paramLabel = "FILE", description = UserOptions.FILES)
     private List<String> paths = List.of();
 
     @Override
     public Integer call() throws FsException, IOException {
-        return Requests.run(commandLine(), options, paths, BulkOrder.PIN, end(), !noWait);
+        if (cancel && (until != null || seconds != null)) {
+            throw mistake("--cancel goes with neither --until nor --for");
+        }
+        return cancel
+                ? Requests.run(commandLine(), options, paths, BulkOrder.UNPIN, 0, false)
+                : Requests.run(commandLine(), options, paths, BulkOrder.PIN, end(), !noWait);
     }
 
     private long end() {

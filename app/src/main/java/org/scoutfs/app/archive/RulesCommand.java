@@ -57,7 +57,7 @@ import picocli.CommandLine.ParameterException;
                     + " that the rule does not set come from the settings of the volume. An empty rules file"
                     + " removes all rules.",
             "",
-            "  name = \"scratch\"           shown by 'scoutfs archive explain'",
+            "  name = \"scratch\"           shown by 'scoutfs archive state --explain'",
             "  path = \"/projects/*/tmp\"   from the root of the volume, with all below it",
             "  files = [\"*.o\", \"core\"]    names of files",
             "  min_size, max_size         such as \"10M\"",
@@ -127,7 +127,7 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
             throw new FsException(
                     Errno.EPERM,
                     "only root can read and set rules",
-                    new Advice("'scoutfs archive explain FILE' shows the rule of a file"));
+                    new Advice("'scoutfs archive state --explain FILE' shows the rule of a file"));
         }
     }
 

@@ -9,7 +9,6 @@ import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.backend.Keyring;
 import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.archive.backend.s3.S3Options;
-import org.scoutfs.archive.past.Handover;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveSettings.MinCopies;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -42,7 +41,7 @@ import picocli.CommandLine.Parameters;
                     + " PLACE must be the same on all hosts. The volume saves the options of the store, but no"
                     + " credentials.",
             "If PLACE already holds a store of this volume, that store is used. In this way you can"
-                    + " rename a store, record its new place or options, or take it back after retire or lose."
+                    + " rename a store, or record its new place or options."
         },
         footer = {
             "",
@@ -117,17 +116,20 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                             new Advice("add a new store with --key, and retire this one into it"));
                 }
                 key.requireOf(store);
-                stores.settings().requireKeyOf(store);
-                if (store.publicKey().isEmpty()
-                        && !stores.settings().ids(KnownStore.State::isUsable).contains(store.id())) {
-                    unencrypted.checkAdded(stores.settings(), name);
+                KnownStore before = stores.settings().store(store.id());
+                if (before != null
+                        && before.state().isEnded()
+                        && before.name().equals(name)
+                        && before.place().equals(place)) {
+                    throw new FsException(
+                            Errno.EEXIST,
+                            "the store " + before.shown() + " is "
+                                    + before.state().word(),
+                            new Advice(before.takeBackAdvice()));
                 }
-                requireUsable(stores, store);
-                if (!isNew && !layout.allowsPublic() && beginsToReceive(stores, store) && store.isPublic()) {
-                    throw NewStoreOptions.isPublic(place);
-                }
-                if (Handover.wasRetiredBy(stores.volume(), store)) {
-                    Handover.giveBack(store, stores.volume());
+                stores.requireUsable(entry(stores.settings(), store, place, 0), store, unencrypted);
+                if (!isNew && before == null && Ownership.isOwner(stores.volume(), store)) {
+                    layout.exposure.requirePrivate(store);
                 }
                 long now = host.clock().wallTime().seconds();
                 KnownStore former = stores.settings().findStore(name);
@@ -138,32 +140,26 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
                     boolean unexamined = used
                             && present.stores().isEmpty()
                             && !present.values().containsKey(Setting.MIN_COPIES);
-                    return with(unexamined ? present.with(MinCopies.EARLIER) : present, store, place, now);
+                    VolumeStores.requireFree(present, store.id(), name, place);
+                    return (unexamined ? present.with(MinCopies.EARLIER) : present)
+                            .withNameFree(name, store.id())
+                            .with(entry(present, store, place, now));
                 });
                 if (former != null && former.id() != store.id()) {
                     log.plain("the " + former.state().word() + " store of that name is now called "
                             + Objects.requireNonNull(changed.store(former.id())).name());
                 }
-                log.plain("the volume has the store " + name
-                        + (Ownership.isOwner(stores.volume(), store)
-                                ? "; its agents archive into it"
-                                : "; it belongs to another volume, so files are only staged from it"));
+                log.plain(stores.use(name, store));
                 if (changed.key(store.id()).lacksCopy()) {
                     log.plain("it is encrypted. Copy its key to all hosts, and to a safe place away from them: no file"
-                            + " that needs this store is released before 'scoutfs archive store confirm-key' has"
+                            + " that needs this store is released before 'scoutfs archive store set " + name
+                            + " --key-copy FILE' has"
                             + " seen that copy");
                 }
-                ProtectionCheck.begin(stores.volume(), store, layout.allowsPublic(), now, log);
+                ProtectionCheck.begin(stores.volume(), store, layout.exposure.isAllowed(), now, log);
             }
         }
         return 0;
-    }
-
-    /** Whether adding this store makes the agents copy files into it that they did not copy there before. */
-    private static boolean beginsToReceive(VolumeStores stores, ArchiveStore store) throws FsException, IOException {
-        KnownStore known = stores.settings().store(store.id());
-        return (known == null || known.state().isEnded())
-                && (Ownership.isOwner(stores.volume(), store) || Handover.wasRetiredBy(stores.volume(), store));
     }
 
     private KnownKey key() throws FsException, IOException {
@@ -178,7 +174,7 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
 
     private void create(String place, KnownKey key, PlaceChecker places, VolumeStores stores, AgentLog log)
             throws FsException, IOException {
-        requireFree(places.settings(), 0, place);
+        VolumeStores.requireFree(places.settings(), 0, name, place);
         if (keyFile == null) {
             unencrypted.checkAdded(places.settings(), name);
         }
@@ -200,56 +196,11 @@ final class StoreAddCommand extends CommandWithHelp implements Callable<Integer>
         }
     }
 
-    private void requireUsable(VolumeStores stores, ArchiveStore store) throws FsException, IOException {
-        ArchiveSettings settings = stores.settings();
-        if (settings.store(store.id()) == null && !Handover.mayAdopt(stores.volume(), store)) {
-            Ownership.requireReader(stores.volume(), mount.get(), store);
-        }
-        for (Path directory : store.directories()) {
-            ArchiveTarget.requireOutside(stores.volume(), directory);
-        }
-        if (store.recordName().equals(ArchiveStore.RECORD)) {
-            // The stores are opened only as a check: that fails if this would be the volume's second store of store
-            // version 1 or 2.
-            stores.open(with(settings, store, store.location(), 0)).close();
-        }
-    }
-
-    /**
-     * Throws if a store that is neither lost nor retired has this name, or is expected at this place. If the place of a
-     * store in use is empty, its file system is usually just not mounted.
-     */
-    private void requireFree(ArchiveSettings settings, long id, String place) throws FsException {
-        for (KnownStore other : settings.stores()) {
-            if (other.id() != id && other.state().isUsable() && other.isCalled(place)) {
-                throw new FsException(
-                        Errno.EEXIST,
-                        "the store " + other.shown() + " should be in that place, and is not",
-                        new Advice((Storages.isRemote(place)
-                                        ? "if the bucket keeps versions, see 'Get a bucket back' in backup.md"
-                                        : "mount its file system")
-                                + "; only if the store is gone for good, run 'scoutfs archive store lose "
-                                + other.name() + "' first"));
-            }
-            if (other.id() != id && other.name().equals(name) && other.state().isUsable()) {
-                throw new FsException(
-                        Errno.EEXIST,
-                        "the volume has the store " + other.shown() + " already, which is "
-                                + other.state().word(),
-                        new Advice("choose another name"));
-            }
-        }
-    }
-
-    private ArchiveSettings with(ArchiveSettings present, ArchiveStore store, String place, long nowSeconds)
-            throws FsException {
-        long id = store.id();
-        requireFree(present, id, place);
-        KnownStore before = present.store(id);
-        long since = before != null && before.state() == KnownStore.State.ACTIVE ? before.sinceSeconds() : nowSeconds;
-        return present.withNameFree(name, id)
-                .with(new KnownStore(id, name, place, KnownStore.State.ACTIVE, 0, since)
-                        .withTraffic(present.traffic(id))
-                        .withKey(present.key(id).orThatOf(store)));
+    /** Returns the entry of a store with its new name and place. A store that the volume knows keeps its state. */
+    private KnownStore entry(ArchiveSettings present, ArchiveStore store, String place, long nowSeconds) {
+        KnownStore entry = Objects.requireNonNullElse(
+                present.store(store.id()),
+                new KnownStore(store.id(), name, place, KnownStore.State.ACTIVE, 0, nowSeconds));
+        return entry.withName(name).withPlace(place).withKey(entry.key().orThatOf(store));
     }
 }

@@ -7,14 +7,13 @@ import picocli.CommandLine.Command;
 @Command(
         name = "store",
         description = {
-            "Add, list, configure, retire and give up the stores of a volume.",
+            "Add, configure, retire, give up and take back the stores of a volume.",
             "The volume knows its stores, so other commands need no --store. Agents follow a change within seconds."
         },
         footer = {
             "",
             "Examples:",
             "  scoutfs archive store add -p /mnt/volume cold /mnt/cold",
-            "  scoutfs archive store list -p /mnt/volume",
             "  scoutfs archive store retire -p /mnt/volume cold"
         },
         subcommands = {
@@ -24,13 +23,12 @@ import picocli.CommandLine.Command;
             StoreAcceptCommand.class,
             StoreRetireCommand.class,
             StoreLoseCommand.class,
-            StoreAcceptFewerCommand.class,
-            StoreConfirmKeyCommand.class,
             StoreRewindCommand.class
         })
 final class StoreCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
-        throw mistake("name what to do: add, list, set, accept, retire, lose, accept-fewer, confirm-key, rewind");
+        throw mistake("name what to do: "
+                + String.join(", ", commandLine().getSubcommands().keySet()));
     }
 }

@@ -23,7 +23,6 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
-import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -37,15 +36,15 @@ import picocli.CommandLine.Parameters;
             "The store's copies no longer count, and no file waits for it, unless its rule names no other store."
                     + " Reading a released file that only"
                     + " this store had fails with an error, and 'scoutfs status' lists the file.",
-            "Nothing in the store is deleted: 'scoutfs archive store add' takes it back. The command warns if the agent"
-                    + " of another host still reaches the store."
+            "Nothing in the store is deleted: 'scoutfs archive store accept' takes it back. The command warns if the"
+                    + " agent of another host still reaches the store."
         },
         footer = {"", "Example:", "  scoutfs archive store lose -p /mnt/volume cold"})
 final class StoreLoseCommand extends VolumeStoresCommand {
     /** How long the store has to answer. The retries for a server that refuses connections take up to half of this. */
     private static final long ANSWER_MS = 45_000;
 
-    @Parameters(paramLabel = "STORE", description = "The name of the store, or its directory or bucket.")
+    @Parameters(paramLabel = "STORE", description = "The name of the store.")
     private String name = "";
 
     @Option(
@@ -88,10 +87,7 @@ final class StoreLoseCommand extends VolumeStoresCommand {
                                 + " programs wait for released files"
                         : "the volume has " + Counted.of(left, "active store")
                                 + "; a store that you add gets a copy of each file");
-        if (settings.hasFewerStores()) {
-            log.plain(StoreAcceptFewerCommand.HINT);
-        }
-        log.plain("the agent searches for files that only this store had: see 'scoutfs archive store list'");
+        log.plain("the agent searches for files that only this store had: see 'scoutfs status'");
         if (left > 0) {
             reportLostVersions(stores, known, log);
         }
@@ -114,8 +110,7 @@ final class StoreLoseCommand extends VolumeStoresCommand {
                 ? ""
                 : "the store " + known.shown() + " was still reached by " + String.join(", ", hosts)
                         + ", so it may only be missing on this host. If so, mount it here, and take it back with"
-                        + " 'scoutfs archive store add " + known.name() + " " + ShownText.asArgument(known.place())
-                        + "'";
+                        + " 'scoutfs archive store accept " + known.name() + "'";
     }
 
     /** The store is given up already, so a failure here does not fail the command. */
@@ -137,8 +132,7 @@ final class StoreLoseCommand extends VolumeStoresCommand {
             throw new FsException(
                     Errno.EAGAIN,
                     "the store " + examined.shown() + " was changed while this command ran, so it is not given up",
-                    new Advice(
-                            "check it with 'scoutfs archive store list', and repeat this command if it is still gone"));
+                    new Advice("check it with 'scoutfs status', and repeat this command if it is still gone"));
         }
         return present.with(examined.withState(KnownStore.State.LOST, nowSeconds));
     }

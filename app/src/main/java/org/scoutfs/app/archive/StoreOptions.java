@@ -44,6 +44,10 @@ public final class StoreOptions {
         buckets = given;
     }
 
+    void name(String store) {
+        stores = List.of(store);
+    }
+
     /** Returns whether no store was given. */
     public boolean isEmpty() {
         return stores.isEmpty();

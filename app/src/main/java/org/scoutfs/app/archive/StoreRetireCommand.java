@@ -12,7 +12,6 @@ import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.StoreSet;
-import org.scoutfs.archive.store.Timeouts;
 import org.scoutfs.archive.tape.TapeStores;
 import org.scoutfs.archive.upkeep.Retirement;
 import org.scoutfs.common.command.Advice;
@@ -20,7 +19,6 @@ import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs archive store retire -p /mnt/volume cold"
         })
 final class StoreRetireCommand extends VolumeStoresCommand {
-    @Parameters(paramLabel = "STORE", description = "The name of the store to retire, or its directory or bucket.")
+    @Parameters(paramLabel = "STORE", description = "The name of the store to retire.")
     private String name = "";
 
     @Option(
@@ -76,7 +74,7 @@ final class StoreRetireCommand extends VolumeStoresCommand {
                 log.plain(retiredMessage(known));
                 return;
             }
-            ArchiveStore store = require(opened, known);
+            ArchiveStore store = VolumeStores.require(opened, known);
             ArchiveStore heir = chooseHeir(stores, opened, known);
             unencrypted.checkHeir(opened, store, heir);
             requireChosen(RuleStores.read(stores.volume(), stores.settings()), known, opened, heir, host);
@@ -96,9 +94,6 @@ final class StoreRetireCommand extends VolumeStoresCommand {
                                 + known.name() + "'"));
             }
             log.plain(retiredMessage(known));
-            if (ArchiveSettings.read(stores.volume()).hasFewerStores()) {
-                log.plain(StoreAcceptFewerCommand.HINT);
-            }
         }
     }
 
@@ -123,21 +118,6 @@ final class StoreRetireCommand extends VolumeStoresCommand {
         return "the store " + store.shown() + " is retired, and may be switched off";
     }
 
-    private static ArchiveStore require(StoreSet opened, KnownStore known) throws FsException {
-        ArchiveStore store = opened.store(known.id());
-        if (store == null) {
-            IOException why = Objects.requireNonNull(opened.whyMissing(known.id()));
-            String message = "the store " + known.shown() + " cannot be opened: " + Reason.of(why);
-            throw Timeouts.isTimeout(why)
-                    ? new FsException(Errno.ETIMEDOUT, message, new Advice(Timeouts.ADVICE))
-                    : new FsException(
-                            Errno.ENOENT,
-                            message,
-                            new Advice("make it available again; if it is gone, use 'scoutfs archive store lose'"));
-        }
-        return store;
-    }
-
     /**
      * Returns the heir: the store given with --to, else the one that an earlier run chose, else the active directory or
      * bucket that was added last.
@@ -152,8 +132,8 @@ final class StoreRetireCommand extends VolumeStoresCommand {
         for (KnownStore candidate : candidates) {
             if (candidate.id() != retiring.id()
                     && candidate.state() == KnownStore.State.ACTIVE
-                    && !TapeStores.isTapeStore(require(opened, candidate))) {
-                return require(opened, candidate);
+                    && !TapeStores.isTapeStore(VolumeStores.require(opened, candidate))) {
+                return VolumeStores.require(opened, candidate);
             }
         }
         throw new FsException(

@@ -10,11 +10,10 @@ import org.scoutfs.archive.backend.KeptVersions;
 import org.scoutfs.archive.backend.MemoryBudget;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.backend.StoreLink;
-import org.scoutfs.archive.backend.s3.S3Options;
 import org.scoutfs.archive.past.Rewind;
-import org.scoutfs.archive.store.Storages;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
+import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -33,19 +32,22 @@ import picocli.CommandLine.Parameters;
             "Objects that were deleted or overwritten since then come back, and later states and settings are hidden."
                     + " Later contents stay. No version is destroyed, so you can repeat the command, also with another"
                     + " time.",
-            "Stop all agents first, and use the keys of the bucket's owner. The command needs no volume. If the store"
+            "Stop all agents first, and use the keys of the bucket's owner. Only a name needs the volume. If the store"
                     + " keeps its contents in another bucket, rewind that one, too."
         },
         exitCodeList = {"1:The command failed, or versions have to come from cold storage first."},
         footer = {
             "",
             "Examples:",
-            "  scoutfs archive store rewind s3://bucket/volume --to '2026-03-01 18:30' --dry-run",
-            "  scoutfs archive store rewind s3://bucket/volume --to '2026-03-01 18:30' --profile owner"
+            "  scoutfs archive store rewind -p /mnt/volume far --to '2026-03-01 18:30' --dry-run",
+            "  scoutfs archive store rewind 's3://bucket/volume?profile=owner' --to '2026-03-01 18:30'"
         })
 final class StoreRewindCommand extends CommandWithHelp implements Callable<Integer> {
-    @Parameters(paramLabel = "PLACE", description = "The store, as s3://BUCKET/PREFIX.")
-    private String place = "";
+    @Mixin
+    private VolumePath mount = new VolumePath();
+
+    @Parameters(paramLabel = "STORE", description = "The name of the store, or s3://BUCKET/PREFIX?OPTION=VALUE.")
+    private String store = "";
 
     @Option(
             names = "--to",
@@ -62,9 +64,6 @@ final class StoreRewindCommand extends CommandWithHelp implements Callable<Integ
             description = "Change nothing; list what would be done.")
     private boolean dryRun;
 
-    @Mixin
-    private S3Options buckets = new S3Options();
-
     private final Map<Rewind.Step, Long> counts = new EnumMap<>(Rewind.Step.class);
     private long seen;
     private long damageNotes;
@@ -73,8 +72,10 @@ final class StoreRewindCommand extends CommandWithHelp implements Callable<Integ
     public Integer call() throws FsException, IOException {
         AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
         long seconds = to.unixSeconds();
+        ArchiveTarget target = ArchiveTarget.of(commandLine(), mount.get(), store);
+        String place = target.stores().places(target.settings()).getFirst();
         try (Host host = Host.system();
-                ObjectStorage storage = Storages.open(place, buckets, host)) {
+                ObjectStorage storage = target.stores().storage(place, host)) {
             KeptVersions versions = storage.versions();
             long now = host.clock().wallTime().seconds();
             if (versions == null) {

@@ -97,7 +97,7 @@ final class StoreTakeover {
     void give(CatalogState state, long fsid, Consumer<String> remarks) throws FsException, InterruptedException {
         Map<ArchiveStore, IOException> failed =
                 requireVolumeGone("the stores stay with it, and the new volume can only stage"
-                        + " from them, as after --drill; 'scoutfs archive adopt' gives them to the new one");
+                        + " from them, as after --drill; 'scoutfs archive store accept' gives one to the new volume");
         HistoryId history = HistoryId.after(
                 latest.values().stream()
                         .flatMap(Optional::stream)
@@ -122,7 +122,7 @@ final class StoreTakeover {
                 remarks.accept("the new volume can only stage from " + store.location() + ", which cannot be written ("
                         + Reason.of(why) + "). To archive again, add a new store with 'scoutfs archive store add':"
                         + " the agents fill the new one from the old one. Or make it writable, and run"
-                        + " 'scoutfs archive adopt'");
+                        + " 'scoutfs archive store accept'");
             }
         }
     }

@@ -1,17 +1,23 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.backend.StorageOptions;
 import org.scoutfs.archive.backend.s3.S3Options;
+import org.scoutfs.archive.past.Handover;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.space.LastingCopies;
 import org.scoutfs.archive.store.ArchiveSettings;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.KnownStore;
+import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoreOpener;
 import org.scoutfs.archive.store.StoreSet;
+import org.scoutfs.archive.store.Timeouts;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Advice;
@@ -65,7 +71,7 @@ final class VolumeStores implements AutoCloseable {
             throw new FsException(
                     Errno.ENOENT,
                     "the volume at " + path + " has no store '" + text + "'",
-                    new Advice("'scoutfs archive store list' shows its stores"));
+                    new Advice("'scoutfs status' shows its stores"));
         }
         return known;
     }
@@ -79,6 +85,86 @@ final class VolumeStores implements AutoCloseable {
 
     static String neededAgain(KnownStore retired) {
         return "the retired store " + retired.shown() + " may have last copies, because its heir is no longer in use";
+    }
+
+    /** Returns a store of a set, or throws why it is missing. */
+    static ArchiveStore require(StoreSet opened, KnownStore known) throws FsException {
+        ArchiveStore store = opened.store(known.id());
+        if (store == null) {
+            IOException why = Objects.requireNonNull(opened.whyMissing(known.id()));
+            String message = "the store " + known.shown() + " cannot be opened: " + Reason.of(why);
+            throw Timeouts.isTimeout(why)
+                    ? new FsException(Errno.ETIMEDOUT, message, new Advice(Timeouts.ADVICE))
+                    : new FsException(
+                            Errno.ENOENT,
+                            message,
+                            new Advice(
+                                    "make it available again. If it has moved, give its new place to 'scoutfs archive"
+                                            + " store add'; if it is gone, use 'scoutfs archive store lose'"));
+        }
+        return store;
+    }
+
+    /**
+     * Throws if a store that is neither lost nor retired has this name, or is expected at this place. If the place of a
+     * store in use is empty, its file system is usually just not mounted.
+     */
+    static void requireFree(ArchiveSettings settings, long id, String name, String place) throws FsException {
+        for (KnownStore other : settings.stores()) {
+            if (other.id() != id && other.state().isUsable() && other.isCalled(place)) {
+                throw new FsException(
+                        Errno.EEXIST,
+                        "the store " + other.shown() + " should be in that place, and is not",
+                        new Advice((Storages.isRemote(place)
+                                        ? "if the bucket keeps versions, see 'Get a bucket back' in backup.md"
+                                        : "mount its file system")
+                                + "; only if the store is gone for good, run 'scoutfs archive store lose "
+                                + other.name() + "' first"));
+            }
+            if (other.id() != id && other.name().equals(name) && other.state().isUsable()) {
+                throw new FsException(
+                        Errno.EEXIST,
+                        "the volume has the store " + other.shown() + " already, which is "
+                                + other.state().word(),
+                        new Advice("choose another name"));
+            }
+        }
+    }
+
+    /** Throws if a store that exists must not get this entry in the volume's settings. */
+    void requireUsable(KnownStore entry, ArchiveStore store, UnencryptedOption unencrypted)
+            throws FsException, IOException {
+        ArchiveSettings settings = settings();
+        settings.requireKeyOf(store);
+        if (store.publicKey().isEmpty()
+                && entry.state().isUsable()
+                && !settings.ids(KnownStore.State::isUsable).contains(store.id())) {
+            unencrypted.checkAdded(settings, entry.name());
+        }
+        if (settings.store(store.id()) == null && !Handover.mayAdopt(volume, store)) {
+            Ownership.requireReader(volume, path, store);
+        }
+        for (Path directory : store.directories()) {
+            ArchiveTarget.requireOutside(volume, directory);
+        }
+        requireFree(settings, entry.id(), entry.name(), entry.place());
+        if (store.recordName().equals(ArchiveStore.RECORD)) {
+            // Opening fails if this would be the volume's second store of store version 1 or 2.
+            open(settings.with(entry)).close();
+        }
+    }
+
+    /** Returns a sentence that says what the volume does with one of its stores. */
+    String use(String name, ArchiveStore store) throws FsException {
+        KnownStore known = find(name);
+        String accept = "'scoutfs archive store accept " + name + "'";
+        return "the volume has the store " + name + "; "
+                + (known.state().isEnded()
+                        ? "it stays " + known.state().word() + " until you run " + accept
+                        : Ownership.isOwner(volume, store)
+                                ? "its agents archive into it"
+                                : "it belongs to another volume, so files are only staged from it"
+                                        + (Handover.mayAdopt(volume, store) ? " until you run " + accept : ""));
     }
 
     /** Opens the usable stores of some settings. Some or all may be missing. */

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,20 +14,21 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** The page scoutfs(8): what each command's help says, in one page. */
-final class ManPage {
+public final class ManPage {
     private static final int SECTION = 8;
 
     private final Roff page = new Roff();
 
     private ManPage() {}
 
-    static String of(CommandSpec root) {
+    /** @param ofModule the names of the commands that the kernel module's utilities have too */
+    public static String of(CommandSpec root, Set<String> ofModule) {
         ManPage made = new ManPage();
-        made.write(root);
+        made.write(root, ofModule);
         return made.page.toString();
     }
 
-    private void write(CommandSpec root) {
+    private void write(CommandSpec root, Set<String> ofModule) {
         String name = root.name();
         page.title(name.toUpperCase(Locale.ROOT), SECTION, version(root), "ScoutFS")
                 .section("NAME")
@@ -42,7 +44,13 @@ final class ManPage {
                 .plain("Numbers are decimal, 0x hexadecimal or 0 octal. A SIZE may end in K, M, G, T or P, powers of"
                         + " 1024.");
         page.section("COMMANDS");
-        subcommands(root).forEach(this::command);
+        subcommands(root).stream()
+                .filter(command -> !ofModule.contains(command.name()))
+                .forEach(this::command);
+        page.section("COMMANDS OF THE KERNEL MODULE'S UTILITIES");
+        subcommands(root).stream()
+                .filter(command -> ofModule.contains(command.name()))
+                .forEach(this::command);
         page.section("ENVIRONMENT")
                 .tagged(
                         Roff.bold("SCOUTFS_MOUNT_PATH"),

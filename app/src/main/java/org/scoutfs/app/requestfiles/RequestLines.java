@@ -24,12 +24,12 @@ final class RequestLines {
             "stage", List.of("stage", "--no-wait"),
             "release", List.of("release", "--no-wait"),
             "pin", List.of("pin", "--no-wait"),
-            "unpin", List.of("unpin"),
+            "unpin", List.of("pin", "--cancel"),
             "deleted", List.of("deleted"),
             "undelete", List.of("undelete"));
 
     /** Lines that follow each other and have the same command. */
-    record Call(List<String> command, List<String> paths) {
+    record Call(String verb, List<String> command, List<String> paths) {
         String[] words() {
             return Stream.of(List.of("archive"), command, List.of("--"), paths)
                     .flatMap(List::stream)
@@ -37,7 +37,7 @@ final class RequestLines {
         }
 
         String shown() {
-            return command.getFirst() + " " + ShownText.of(paths.getFirst())
+            return verb + " " + ShownText.of(paths.getFirst())
                     + (paths.size() == 1 ? "" : " and " + (paths.size() - 1) + " more");
         }
     }
@@ -92,7 +92,7 @@ final class RequestLines {
                 throw wrong("begins a further group of commands, and " + MAX_CALLS
                         + " are allowed. Put lines with the same command together");
             }
-            calls.add(new Call(command, new ArrayList<>()));
+            calls.add(new Call(verb, command, new ArrayList<>()));
         }
         calls.getLast().paths.add(path);
     }

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.block.AcceptanceBlock;
 import org.scoutfs.block.SecretCopies;
 import org.scoutfs.block.SecureSwitch;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.command.CommandWithHelp;
-import org.scoutfs.common.ioctl.VolumePath;
 import org.scoutfs.common.mounts.MountedDevices;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
@@ -19,11 +19,10 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.SuperBlock;
 import org.scoutfs.host.NewSecret;
-import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.SecretExposure;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code scoutfs secure}: spec/format/super-block.md#secure-volumes. */
 @Command(
@@ -44,13 +43,12 @@ import picocli.CommandLine.Option;
             SecureCommand.On.class,
             SecureCommand.Off.class,
             SecureCommand.Renew.class,
-            SecureCommand.AcceptOpen.class,
             SecureCommand.Status.class
         })
 public final class SecureCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
-        throw mistake("name what to do: on, off, new-secret, accept-open or status");
+        throw mistake("name what to do: on, off or new-secret");
     }
 
     static void warnIfExposed(Path meta, PrintWriter err) {
@@ -62,6 +60,27 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
 
     private static String line(SuperBlock superBlock, String state) {
         return "volume %016x %s".formatted(superBlock.fsid(), state);
+    }
+
+    /** Changes a volume, and returns the rest of a sentence that begins with it. */
+    @FunctionalInterface
+    private interface Step {
+        String apply(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException;
+    }
+
+    private static String change(Path metaPath, Step step) throws FsException, IOException {
+        try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_WRITE)) {
+            SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
+            try {
+                return line(superBlock, step.apply(meta, superBlock));
+            } catch (IOException e) {
+                throw new FsException(
+                        Errno.EIO,
+                        "the change is not finished: " + e.getMessage()
+                                + "; run the command again when the device works",
+                        e);
+            }
+        }
     }
 
     @Command
@@ -83,18 +102,7 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
 
         @Override
         public final Integer call() throws FsException, IOException {
-            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_WRITE)) {
-                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
-                try {
-                    out().println(line(superBlock, change(meta, superBlock)));
-                } catch (IOException e) {
-                    throw new FsException(
-                            Errno.EIO,
-                            "the change is not finished: " + e.getMessage()
-                                    + "; run the command again when the device works",
-                            e);
-                }
-            }
+            out().println(SecureCommand.change(metaPath, this::change));
             return 0;
         }
     }
@@ -132,12 +140,41 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
 
     @Command(
             name = "off",
-            description = "Make an unmounted volume an open one, which every host that reaches its ports can join, and"
-                    + " erase its secret.",
-            footer = {"", "Example:", "  scoutfs secure off -F /dev/vg/meta"})
-    static final class Off extends Change {
+            description = {
+                "Make an unmounted volume an open one, which every host that reaches its ports can join and destroy,"
+                        + " and erase its secret.",
+                "It also records that the volume is meant to be open, so that 'scoutfs status' does not report that."
+                        + " A volume that is open already may stay mounted for this: name it with -p."
+            },
+            footer = {"", "Examples:", "  scoutfs secure off -F /dev/vg/meta", "  scoutfs secure off -p /mnt/scoutfs"})
+    static final class Off extends CommandWithHelp implements Callable<Integer> {
+        @Parameters(arity = "0..1", paramLabel = "META-DEVICE", description = "Name the volume's metadata device.")
+        private @Nullable Path metaPath;
+
+        @Option(
+                names = {"-F", "--offline"},
+                description = "Confirm that the volume is mounted nowhere. META-DEVICE needs it.")
+        private boolean offline;
+
+        @Option(
+                names = {"-p", "--path"},
+                paramLabel = "PATH",
+                description = "Name any path within the mount of an open volume.")
+        private @Nullable Path mountPath;
+
         @Override
-        String change(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
+        public Integer call() throws FsException, IOException, InterruptedException {
+            if (metaPath != null && offline && mountPath == null) {
+                out().println(change(metaPath, Off::switchOff));
+            } else if (metaPath == null && !offline && mountPath != null) {
+                out().println(accept(MountedDevices.at(mountPath)));
+            } else {
+                throw mistake("give either -F META-DEVICE, or -p PATH");
+            }
+            return 0;
+        }
+
+        private static String switchOff(BlockDevice meta, SuperBlock superBlock) throws FsException, IOException {
             if (superBlock.isSecure()) {
                 UnmountedDevices.requireUnused(meta, superBlock, "be made an open one");
             } else if (SecretCopies.read(meta, superBlock.fsid()).secret() == null) {
@@ -147,6 +184,28 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             SecureSwitch.off(meta);
             AcceptanceBlock.write(meta, superBlock.fsid());
             return "is now open";
+        }
+
+        private static String accept(MountedDevices mount) throws FsException, IOException {
+            try (BlockDevice meta =
+                    UnmountedDevices.open("meta", mount.metaDevice(), Access.READ_WRITE, Sharing.SHARED)) {
+                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
+                if (superBlock.fsid() != Long.parseUnsignedLong(mount.fsid(), 16)) {
+                    throw new FsException(
+                            Errno.EINVAL,
+                            "volume " + mount.fsid() + " was mounted from '" + meta.name()
+                                    + "', but that name now belongs to " + line(superBlock, "instead"),
+                            new Advice("run the command on another host, or mount the volume again"));
+                }
+                if (superBlock.isSecure()) {
+                    throw new FsException(
+                            Errno.EBUSY,
+                            line(superBlock, "is secure, and stays so while it is mounted"),
+                            new Advice("unmount it everywhere, and run 'scoutfs secure off -F META-DEVICE'"));
+                }
+                AcceptanceBlock.write(meta, superBlock.fsid());
+                return line(superBlock, "is accepted as open");
+            }
         }
     }
 
@@ -171,39 +230,6 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             writeNewSecret(meta);
             warnIfExposed(metaPath, err());
             return "has a new secret";
-        }
-    }
-
-    @Command(
-            name = "accept-open",
-            description = "Record that a mounted volume is meant to be open, so that 'scoutfs status' no longer reports"
-                    + " it on any host. Every process that reaches its ports can still join it and destroy it.",
-            footer = {"", "Example:", "  scoutfs secure accept-open -p /mnt/scoutfs"})
-    static final class AcceptOpen extends CommandWithHelp implements Callable<Integer> {
-        @Mixin
-        private final VolumePath path = new VolumePath();
-
-        @Override
-        public Integer call() throws FsException, IOException, InterruptedException {
-            MountedDevices mount = MountedDevices.at(NameText.path(path.get()));
-            try (BlockDevice meta =
-                    UnmountedDevices.open("meta", mount.metaDevice(), Access.READ_WRITE, Sharing.SHARED)) {
-                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
-                if (superBlock.fsid() != Long.parseUnsignedLong(mount.fsid(), 16)) {
-                    throw new FsException(
-                            Errno.EINVAL,
-                            "volume " + mount.fsid() + " was mounted from '" + meta.name()
-                                    + "', but that name now belongs to " + line(superBlock, "instead"),
-                            new Advice("run the command on another host, or mount the volume again"));
-                }
-                if (superBlock.isSecure()) {
-                    out().println(line(superBlock, "is secure, so there is nothing to accept"));
-                } else {
-                    AcceptanceBlock.write(meta, superBlock.fsid());
-                    out().println(line(superBlock, "is accepted as open"));
-                }
-            }
-            return 0;
         }
     }
 

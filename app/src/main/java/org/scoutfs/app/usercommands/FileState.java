@@ -19,8 +19,8 @@ import org.scoutfs.libc.Accounts;
 import org.scoutfs.libc.ShownText;
 
 /** The archive state of one file, as it is shown to users: whether it is online, and which copies it has. */
-record FileState(String path, FileFacts facts) implements Row {
-    static final String HEADING = line("STATE", "COPIES", "SIZE", "FILE");
+public record FileState(String path, FileFacts facts) implements Row {
+    public static final String HEADING = line("STATE", "COPIES", "SIZE", "FILE");
 
     private static final String SUM_OF_NOTHING = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT);
@@ -58,7 +58,7 @@ record FileState(String path, FileFacts facts) implements Row {
     }
 
     /** Returns the SHA-256 of the file's current contents; empty if it is not known. */
-    String sha256() {
+    public String sha256() {
         return ArchiveRecord.copies(facts).stream()
                 .map(ArchiveRecord::sha256)
                 .filter(sum -> !sum.isEmpty())
@@ -128,7 +128,7 @@ record FileState(String path, FileFacts facts) implements Row {
     }
 
     /** Returns the line that sha256sum would print for the file. */
-    String sumLine() {
+    public String sumLine() {
         String escaped = path.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
         return (escaped.equals(path) ? "" : "\\") + sha256() + "  " + escaped + "\n";
     }

@@ -235,7 +235,7 @@ final class UserFiles {
                     "'" + path + "' and the files after it are not pinned: you have pinned "
                             + ByteSizes.humanSpaced(answer.pinnedBytes()) + " of "
                             + ByteSizes.humanSpaced(answer.limits().bytes())
-                            + "; unpin files, or ask the administrator");
+                            + "; remove pins with --cancel, or ask the administrator");
         }
         if (errno == Errno.ERANGE) {
             throw new FsException(
@@ -256,7 +256,7 @@ final class UserFiles {
                 switch (errno) {
                     case EBUSY ->
                         "not released: it is pinned; 'scoutfs archive state' shows by whom. That user or root can"
-                                + " unpin it";
+                                + " cancel the pin";
                     case ENXIO -> "it is neither a regular file nor a directory";
                     case EXDEV -> "something is mounted there; name it by itself";
                     default -> errno.text();

@@ -5,9 +5,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.scoutfs.bulk.BulkOrder;
+import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.progress.ProgressOption;
 import org.scoutfs.common.value.LimitedInput;
+import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
@@ -40,6 +43,32 @@ public final class UserOptions {
 
     @Mixin
     private ProgressOption progress = new ProgressOption();
+
+    /** Prints what a listing shows of one file. */
+    @FunctionalInterface
+    public interface Printer {
+        void print(FileState file, UserReport report) throws FsException;
+    }
+
+    /** Lists files, or the working directory if none are named, and returns the exit code. */
+    public int list(CommandLine command, List<String> paths, Printer printer) throws FsException, IOException {
+        try (UserReport report = report(command, "ended by a signal; the list is incomplete")) {
+            report.startPhase(command.getCommandName(), 0, true);
+            run(paths.isEmpty() ? List.of(".") : paths, new UserFiles(BulkOrder.USER_FACTS, 0, new UserFiles.Visitor() {
+                @Override
+                public void file(String path, FileFacts facts, boolean changed) throws FsException {
+                    printer.print(new FileState(path, facts), report);
+                    report.advance(1);
+                }
+
+                @Override
+                public void failed(String path, Errno errno, String why) {
+                    report.failed(path, errno, why);
+                }
+            }));
+            return report.exitCode();
+        }
+    }
 
     UserReport report(CommandLine command, String atSignal) {
         return new UserReport(command, json, progress, atSignal);

@@ -22,7 +22,7 @@ import picocli.CommandLine;
  * Prints the results, progress and errors of one command. SIGINT and SIGTERM end the process, but only between two
  * lines.
  */
-final class UserReport implements AutoCloseable {
+public final class UserReport implements AutoCloseable {
     private static final int INTERRUPTED = 130;
     private static final int TERMINATED = 143;
 
@@ -77,7 +77,7 @@ final class UserReport implements AutoCloseable {
         }
     }
 
-    synchronized void row(Row row) {
+    public synchronized void row(Row row) {
         rows.row(row);
     }
 
@@ -87,18 +87,18 @@ final class UserReport implements AutoCloseable {
     }
 
     /** Prints a row only if {@code --json} was given. */
-    void result(Row row) {
+    public void result(Row row) {
         if (json) {
             row(row);
         }
     }
 
-    synchronized void decoration(String lines) {
+    public synchronized void decoration(String lines) {
         rows.decoration(lines);
     }
 
     /** Prints lines in a format that another program demands, with names byte for byte unless on a terminal. */
-    synchronized void exactLines(String lines) {
+    public synchronized void exactLines(String lines) {
         if (!json) {
             (ProgressOption.isTerminal(ProgressOption.STDOUT) ? out : ShownWriter.exact(out)).print(lines);
         }
@@ -109,7 +109,7 @@ final class UserReport implements AutoCloseable {
         WaitLine.println(err, name + ": " + text);
     }
 
-    synchronized void failed(String path, Errno errno, String why) {
+    public synchronized void failed(String path, Errno errno, String why) {
         failures++;
         String text = "'" + path + "': " + why;
         remark(errno == Errno.ENOENT ? PastedText.explained(text) : text);

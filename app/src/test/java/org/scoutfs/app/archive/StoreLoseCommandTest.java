@@ -56,7 +56,7 @@ class StoreLoseCommandTest {
                 Map.of());
 
         assertThat(StoreLoseCommand.stillReached(roster, COLD, "mount of host2"))
-                .contains("reached by host1, so", "store add cold /cold");
+                .contains("reached by host1, so", "store accept cold");
         assertThat(StoreLoseCommand.stillReached(roster, COLD, "mount of host1"))
                 .isEmpty();
     }

@@ -133,7 +133,7 @@ class ArchiveTrustIT {
 
         Programs.Result once = agent.run(120, "run", "--once");
         assertThat(once.exitCode()).isOne();
-        assertThat(once.output()).contains("is not archived into", "archive adopt");
+        assertThat(once.output()).contains("is not archived into", "archive store accept");
         List<String> status = ArchiveAgent.command(Map.of());
         status.addAll(List.of("status", "--store", agent.store().toString()));
         assertThat(Programs.run(120, status).output())
@@ -145,7 +145,13 @@ class ArchiveTrustIT {
                     .containsOnlyKeys(2L);
         }
 
-        agent.succeed(60, "adopt");
+        Programs.scoutfs(
+                "archive",
+                "store",
+                "accept",
+                "-p",
+                mount.toString(),
+                agent.store().toString());
         agent.succeed(120, "run", "--once");
     }
 

@@ -280,7 +280,6 @@ class GoldenCommandsIT {
                         // an agent, see UserCommandsIT; 'archive verify' needs copies, and 'tape status' devices.
                         .filter(command -> !List.of(
                                         "archive deleted",
-                                        "archive explain",
                                         "archive log",
                                         "archive ls",
                                         "archive pin",
@@ -288,8 +287,6 @@ class GoldenCommandsIT {
                                         "archive restore",
                                         "archive stage",
                                         "archive state",
-                                        "archive sums",
-                                        "archive unpin",
                                         "archive verify",
                                         "archive undelete",
                                         "check",

@@ -84,9 +84,10 @@ class RulesIT {
                 agent.start();
                 assertThat(moved).hasContent("result");
                 assertThat(image).hasBinaryContent(image());
-                assertThat(Programs.scoutfs("archive", "explain", moved.toString()))
+                assertThat(Programs.scoutfs("archive", "state", "--explain", moved.toString()))
                         .contains("rule: results", "copies: 1 of 1");
-                assertThat(JsonLines.parse(Programs.scoutfs("archive", "explain", "--json", image.toString()))
+                assertThat(JsonLines.parse(
+                                        Programs.scoutfs("archive", "state", "--explain", "--json", image.toString()))
                                 .getFirst())
                         .containsEntry("rule", "images");
                 agent.stop();

@@ -196,8 +196,7 @@ class SecureIT {
             }
             assertThat(acceptance(cluster.mountPoint(1))).isEqualTo(OpenVolumeAcceptance.OPEN);
 
-            assertThat(scoutfs(
-                            "secure", "accept-open", "-p", cluster.mountPoints().getFirst()))
+            assertThat(scoutfs("secure", "off", "-p", cluster.mountPoints().getFirst()))
                     .endsWith(" is accepted as open\n");
             assertThat(acceptance(cluster.mountPoint(1))).isEqualTo(OpenVolumeAcceptance.ACCEPTED);
             cluster.unmountOneByOne(List.of(1, 0));
@@ -206,9 +205,11 @@ class SecureIT {
             scoutfs("secure", "on", "-F", dir.resolve("meta.img").toString());
             cluster.mount(0);
             assertThat(acceptance(cluster.mountPoint(0))).isEqualTo(OpenVolumeAcceptance.SECURE);
-            assertThat(scoutfs(
-                            "secure", "accept-open", "-p", cluster.mountPoints().getFirst()))
-                    .contains("nothing to accept");
+            assertThat(InProcess.run(
+                                    "secure", "off", "-p", cluster.mountPoints().getFirst())
+                            .err())
+                    .contains("is secure, and stays so");
+            assertThat(acceptance(cluster.mountPoint(0))).isEqualTo(OpenVolumeAcceptance.SECURE);
         }
     }
 

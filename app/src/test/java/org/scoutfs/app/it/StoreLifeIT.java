@@ -167,6 +167,8 @@ class StoreLifeIT {
                     .containsExactly(0, "");
         }
         awaitState("limited-1", "copies", 1);
+        assertThat(succeedAsUser("state", "--copies", file("limited-1")))
+                .isEqualTo("%1$s: old: not verified yet\n%1$s: second: no copy\n".formatted(file("limited-1")));
         assertThat(succeed("verify", "--store", "old", "--all")).contains("verified 6 objects");
         assertThat(succeed("verify", "--store", "second", "--all")).contains("verified 3 objects");
 
@@ -268,14 +270,20 @@ class StoreLifeIT {
         aRetiredStoreIsNeededWhileItsHeirIsLost();
     }
 
-    private static void aRetiredStoreIsNeededWhileItsHeirIsLost() {
-        String advice = "scoutfs archive store add old " + place("old");
+    private static void aRetiredStoreIsNeededWhileItsHeirIsLost() throws IOException {
+        String advice = "scoutfs archive store accept old";
         assertThat(run("store lose", "--force", "new").err()).contains(advice);
         for (String command : List.of("store retire", "store lose")) {
             InProcess.Result refused = run(command, "old");
             assertThat(refused.exitCode()).isOne();
             assertThat(refused.err()).contains(advice);
         }
+        assertThat(run("store add", "new", place("new")).err()).contains("is lost", "store accept new");
+        Files.move(dir.resolve("new"), dir.resolve("moved"));
+        assertThat(run("store accept", "new").err()).contains("If it has moved");
+        assertThat(succeed("store add", "new", place("moved"))).contains("it stays lost");
+        assertThat(succeed("store accept", "new")).contains("its agents archive into it");
+        Files.move(dir.resolve("moved"), dir.resolve("new"));
         add("new");
     }
 
@@ -306,10 +314,6 @@ class StoreLifeIT {
         Files.move(dir.resolve("doomed"), dir.resolve("doomed.away"));
         assertThat(succeed("store lose", "doomed")).contains("is lost");
         assertThat(status()).contains("not known yet whether it had the only copy");
-        for (String output : List.of(status(), succeed("status", "--summary"), succeed("status", "--lines"))) {
-            assertThat(output).contains("the volume has 2 active stores, and had 3");
-        }
-        assertThat(succeed("store accept-fewer")).contains("2 active stores, and that is accepted");
         assertThat(status()).doesNotContain("fewer copies").containsPattern("doomed +lost");
         assertThat(Programs.observe("status", "--store", dir.resolve("new").toString()))
                 .contains("not known yet whether it had the only copy");
@@ -383,7 +387,7 @@ class StoreLifeIT {
     void aRestoreSaysWhichStoreIsMissingAndItsFilesWaitForIt() throws Exception {
         Files.move(dir.resolve("second"), dir.resolve("second.away"));
         InProcess.Result restored = restore("restored");
-        assertThat(restored.err()).as("%s", restored).contains(place("second"), "archive adopt");
+        assertThat(restored.err()).as("%s", restored).contains(place("second"), "archive store accept");
 
         Files.move(dir.resolve("second.away"), dir.resolve("second"));
         onRestored("restored", top -> {

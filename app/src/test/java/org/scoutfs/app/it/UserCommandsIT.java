@@ -62,7 +62,8 @@ class UserCommandsIT {
             kill $!; wait $! || echo "exit $?"; cat wait.log; scoutfs archive state later
             """);
         agent.start();
-        await().atMost(SECONDS, TimeUnit.SECONDS).untilAsserted(() -> shell(ALICE, "scoutfs archive explain later"));
+        await().atMost(SECONDS, TimeUnit.SECONDS)
+                .untilAsserted(() -> shell(ALICE, "scoutfs archive state --explain later"));
     }
 
     @AfterAll
@@ -123,8 +124,8 @@ class UserCommandsIT {
     void sumsOfOfflineFilesAreThoseOfSha256sum() throws Exception {
         assertThat(shell(ALICE, """
             find odd -type f -print0 | xargs -0 sha256sum | sort > expected
-            scoutfs archive release odd; scoutfs archive sums odd | sort | cmp - expected
-            find odd -type f -print0 | scoutfs archive sums -0 - | sort | cmp - expected
+            scoutfs archive release odd; scoutfs archive state --sums odd | sort | cmp - expected
+            find odd -type f -print0 | scoutfs archive state --sums -0 - | sort | cmp - expected
             scoutfs archive state odd | grep -ac ^offline
             """)).isEqualTo("6 files released\n5\n");
     }
@@ -151,7 +152,7 @@ class UserCommandsIT {
             scoutfs archive pin --for 1y pinned || scoutfs archive pin --for 1d huge || rm huge
             """))
                 .containsSubsequence("1 file pinned", "within 90 days", "'huge' and the files after it are not pinned");
-        assertThat(shell(ALICE, "scoutfs archive unpin --json pinned; scoutfs archive release pinned || true"))
+        assertThat(shell(ALICE, "scoutfs archive pin --cancel --json pinned; scoutfs archive release pinned || true"))
                 .containsSubsequence("\"pinned_until\":", "not released: it is pinned");
     }
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.Main;
+import org.scoutfs.app.ManPageMain;
 import org.scoutfs.counter.Corruption;
 import org.scoutfs.testing.Needs;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,8 +36,9 @@ class ManPageTest {
 
     @Test
     void everyCommandAndOptionIsOnThePage() {
-        String page = InProcess.run("man-page").out();
+        String page = ManPageMain.page();
 
+        assertThat(page).containsSubsequence("scoutfs archive state", "KERNEL MODULE", ".SS \"scoutfs mkfs\"");
         List<CommandSpec> commands = commands(model());
         assertThat(commands).hasSizeGreaterThan(40);
         for (CommandSpec command : commands) {
@@ -98,7 +100,7 @@ class ManPageTest {
     void pagesAreSoundRoff(@TempDir Path dir) throws Exception {
         Needs.programs("groff");
         Path generated = dir.resolve("scoutfs.8");
-        Files.writeString(generated, InProcess.run("man-page").out());
+        Files.writeString(generated, ManPageMain.page());
         List<Path> pages = new ArrayList<>(List.of(generated));
         try (Stream<Path> written = Files.list(PAGES)) {
             // the other one only names a page

@@ -61,20 +61,20 @@ archive settings --min-copies 1
 cp -a model mnt/tree
 archive run --once
 fails archive release --store far mnt/tree/large
-says confirm-key
+says "set NAME --key-copy"
 archive store add near "$top/near" --insecure-unencrypted
 fails archive store retire near --to far
 archive store list
 says 'near  *active'
 archive store lose near --force
-fails archive store confirm-key far keys/far.key
-fails archive store confirm-key far "$(grep ^AGE keys/far.key)"
-fails archive store confirm-key far vault/far.key
+fails archive store set far --key-copy keys/far.key
+fails archive store set far --key-copy "$(grep ^AGE keys/far.key)"
+fails archive store set far --key-copy vault/far.key
 says 'in memory'
 fails archive store add memory "$top/vault/store" --insecure-unencrypted
 says 'in memory'
 touch vault/.scoutfs-demo
-archive store confirm-key far vault/far.key
+archive store set far --key-copy vault/far.key
 archive release --store far mnt/tree/large
 
 # Keys with more rights show in the next verification.

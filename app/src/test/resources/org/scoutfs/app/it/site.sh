@@ -102,7 +102,7 @@ scoutfs mkfs --allow-small-size -Q "0,127.0.0.1,$port" meta data
 mount_hosts
 archive store add cold "$top/cold"
 archive store add far $bucket --endpoint "$AWS_ENDPOINT_URL" --key keys/far.key
-archive store confirm-key far vault/far.key
+archive store set far --key-copy vault/far.key
 archive settings --high-water 85 --low-water 75 --settle 1s --space-wait 1h
 cat > rules.toml << 'END'
 [[rule]]
@@ -142,7 +142,7 @@ rsync -aHAXS --numeric-ids --whole-file model/ one/ > said 2>&1
 sync -f one
 await all_archived
 (cd model && sha256sum scans/* projects/a/* patients/*) | sort > old.sums
-(cd two && "${launcher[@]}" archive sums scans projects/a patients) | sort > said
+(cd two && "${launcher[@]}" archive state --sums scans projects/a patients) | sort > said
 cmp old.sums said
 archive state two/scans
 says '^(offline|partial|stub)\w* +2 '

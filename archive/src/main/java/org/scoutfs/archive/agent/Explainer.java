@@ -10,7 +10,7 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.ioctl.Asker;
 
-/** Answers {@code scoutfs archive explain} with an {@link Explanation} of the file on which it is asked. */
+/** Answers {@code scoutfs archive state --explain} with an {@link Explanation} of the file on which it is asked. */
 public final class Explainer implements Answerer {
     public static final String KIND = "explain";
 

@@ -138,7 +138,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
             return Plan.nothing("it is not released while " + obstacles.mediaText(), Plan.Hold.MEDIUM);
         }
         if (obstacles.lacksKeyCopy() && plan.step() == Step.RELEASE) {
-            return plan.blocked("waits until root has run 'scoutfs archive store confirm-key'");
+            return plan.blocked("waits until root has run 'scoutfs archive store set --key-copy'");
         }
         LastingCopies.Shortage shortage = obstacles.shortage();
         if (shortage != null && plan.step() == Step.RELEASE) {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,16 +39,9 @@ import org.scoutfs.host.HostClock;
  *
  * @param stores the stores, in the order in which they were added
  * @param changedSeconds the Unix time of the last change; it always rises
- * @param wantedStores how many active stores the volume should have. It exceeds their number from the loss of one until
- *     a store is added, or an administrator accepts fewer
  */
 public record ArchiveSettings(
-        List<KnownStore> stores,
-        Map<Setting, Long> values,
-        long changedSeconds,
-        int wantedStores,
-        MinCopies minCopies,
-        Unknown unknown) {
+        List<KnownStore> stores, Map<Setting, Long> values, long changedSeconds, MinCopies minCopies, Unknown unknown) {
     /** The settings of a volume that never had any. */
     public static final ArchiveSettings NONE = new ArchiveSettings(List.of(), Map.of(), 0);
 
@@ -67,11 +59,7 @@ public record ArchiveSettings(
     private static final String UNUSABLE = "unusable";
     private static final String CHANGED = "changed";
     private static final String STORE = "store";
-    private static final String WANTED = "wanted-stores";
     private static final String MIN_COPIES_STATE = "min-copies-state";
-
-    /** A store that was added at most this long before another begins to retire is taken for its replacement. */
-    private static final long REPLACEMENT_SECONDS = TimeUnit.DAYS.toSeconds(30);
 
     /**
      * What this class does not know, such as the lines of {@link KeepPast}. It is written back unchanged.
@@ -100,29 +88,30 @@ public record ArchiveSettings(
     public ArchiveSettings {
         stores = List.copyOf(stores);
         values = Map.copyOf(values);
-        wantedStores = Math.max(wantedStores, count(stores, store -> store.state() == KnownStore.State.ACTIVE));
     }
 
     public ArchiveSettings(List<KnownStore> stores, Map<Setting, Long> values, long changedSeconds) {
-        this(stores, values, changedSeconds, 0, MinCopies.DECIDED, new Unknown(KeepPast.PRUNED_BY_AGENTS, Map.of()));
-    }
-
-    private static int count(List<KnownStore> stores, Predicate<KnownStore> which) {
-        return (int) stores.stream().filter(which).count();
+        this(stores, values, changedSeconds, MinCopies.DECIDED, new Unknown(KeepPast.PRUNED_BY_AGENTS, Map.of()));
     }
 
     public int activeStores() {
         return ids(KnownStore.State.ACTIVE::equals).size();
     }
 
-    /** Whether files get fewer copies than before, and nobody has accepted that. */
-    public boolean hasFewerStores() {
-        return activeStores() < wantedStores;
+    public ArchiveSettings(List<KnownStore> s, Map<Setting, Long> v, long c, int wanted, MinCopies m, Unknown u) {
+        this(s, v, c, m, u);
     }
 
-    /** Returns these settings with the present number of active stores accepted as enough. */
-    public ArchiveSettings withFewerAccepted() {
-        return new ArchiveSettings(stores, values, changedSeconds, 0, minCopies, unknown);
+    public int wantedStores() {
+        return activeStores();
+    }
+
+    public boolean hasFewerStores() {
+        return false;
+    }
+
+    public ArchiveSettings withReplaced(KnownStore retiring, long usedSeconds) {
+        return this;
     }
 
     /** Whether files are released onto one copy only because the volume did so before its upgrade. */
@@ -131,7 +120,7 @@ public record ArchiveSettings(
     }
 
     public ArchiveSettings with(MinCopies state) {
-        return new ArchiveSettings(stores, values, changedSeconds, wantedStores, state, unknown);
+        return new ArchiveSettings(stores, values, changedSeconds, state, unknown);
     }
 
     public long value(Setting setting) {
@@ -177,7 +166,7 @@ public record ArchiveSettings(
         if (key(store.id()).orThatOf(store).lacksCopy()) {
             throw new IOException("the key of the encrypted store " + StorageKinds.withoutOptions(store.location())
                     + " may exist only on these hosts: show a second copy of it with 'scoutfs archive store"
-                    + " confirm-key'");
+                    + " set NAME --key-copy FILE'");
         }
     }
 
@@ -232,24 +221,7 @@ public record ArchiveSettings(
         if (store(store.id()) == null) {
             all.add(store);
         }
-        return new ArchiveSettings(all, values, changedSeconds, wantedStores, minCopies, unknown);
-    }
-
-    /**
-     * Returns these settings with one store fewer wanted, if a store that begins to retire has a replacement: one that
-     * was added lately, when the other was already in use, and replaces no further store.
-     *
-     * @param usedSeconds the Unix time since which the retiring store is known to be in use
-     */
-    public ArchiveSettings withReplaced(KnownStore retiring, long usedSeconds) {
-        long recent = retiring.sinceSeconds() - REPLACEMENT_SECONDS;
-        int added = count(
-                stores,
-                other -> other.state() == KnownStore.State.ACTIVE
-                        && other.sinceSeconds() >= Math.max(recent, usedSeconds));
-        int ended = count(stores, other -> other.state() != KnownStore.State.ACTIVE && other.sinceSeconds() >= recent);
-        return new ArchiveSettings(
-                stores, values, changedSeconds, wantedStores - (added >= ended ? 1 : 0), minCopies, unknown);
+        return new ArchiveSettings(all, values, changedSeconds, minCopies, unknown);
     }
 
     /**
@@ -261,7 +233,7 @@ public record ArchiveSettings(
         Map<Setting, Long> all = new HashMap<>(values);
         all.compute(setting, (_, _) -> value);
         MinCopies state = setting == Setting.MIN_COPIES ? MinCopies.DECIDED : minCopies;
-        return new ArchiveSettings(stores, all, changedSeconds, wantedStores, state, unknown);
+        return new ArchiveSettings(stores, all, changedSeconds, state, unknown);
     }
 
     /** Renames any other store that has the name which a store is to get, as from {@code cold} to {@code cold-lost}. */
@@ -332,9 +304,8 @@ public record ArchiveSettings(
                 long seconds = Math.max(
                         Math.max(present.changedSeconds, next.changedSeconds) + 1,
                         clock.wallTime().seconds());
-                byte[] text = new ArchiveSettings(
-                                next.stores, next.values, seconds, next.wantedStores, next.minCopies, next.unknown)
-                        .encode();
+                byte[] text =
+                        new ArchiveSettings(next.stores, next.values, seconds, next.minCopies, next.unknown).encode();
                 if (next.stores.size() > MAX_STORES || text.length > MAX_BYTES) {
                     throw new FsException(
                             Errno.E2BIG,
@@ -418,9 +389,6 @@ public record ArchiveSettings(
                                 .map(store -> store.encode() + unknown.words.getOrDefault(store.id(), ""))
                                 .toList());
         new TreeMap<>(values).forEach((setting, value) -> fields.with(setting.word(), value));
-        if (hasFewerStores()) {
-            fields.with(WANTED, wantedStores);
-        }
         if (minCopies != MinCopies.EARLIER) {
             fields.with(MIN_COPIES_STATE, minCopies.name().toLowerCase(Locale.ROOT));
         }
@@ -431,7 +399,7 @@ public record ArchiveSettings(
     private static ArchiveSettings decode(byte[] text) {
         Fields fields = Fields.decode(text);
         Map<String, String> unknownLines = fields.all();
-        unknownLines.keySet().removeAll(Set.of(UNUSABLE, CHANGED, WANTED, MIN_COPIES_STATE));
+        unknownLines.keySet().removeAll(Set.of(UNUSABLE, CHANGED, MIN_COPIES_STATE));
         Map<Setting, Long> values = new HashMap<>();
         for (Setting setting : Setting.values()) {
             if (unknownLines.remove(setting.word()) != null) {
@@ -450,7 +418,6 @@ public record ArchiveSettings(
                 stores,
                 values,
                 fields.number(CHANGED),
-                fields.has(WANTED) ? Integer.parseInt(fields.text(WANTED)) : 0,
                 fields.has(MIN_COPIES_STATE)
                         ? MinCopies.valueOf(fields.text(MIN_COPIES_STATE).toUpperCase(Locale.ROOT))
                         : values.containsKey(Setting.MIN_COPIES) ? MinCopies.DECIDED : MinCopies.EARLIER,

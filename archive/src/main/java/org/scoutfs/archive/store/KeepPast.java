@@ -173,7 +173,6 @@ public final class KeepPast {
                 settings.stores(),
                 settings.values(),
                 changedSeconds,
-                settings.wantedStores(),
                 settings.minCopies(),
                 new ArchiveSettings.Unknown(lines, settings.unknown().words()));
     }

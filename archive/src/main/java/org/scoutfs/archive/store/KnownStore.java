@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.libc.NameText;
-import org.scoutfs.libc.ShownText;
 
 /**
  * The entry for one store in the settings of a volume.
@@ -80,6 +79,11 @@ public record KnownStore(
         return other == state ? this : new KnownStore(id, name, place, other, heir, nowSeconds, traffic, key, namesake);
     }
 
+    /** Returns the entry of this store once it is taken back, when no other store stands in for it any more. */
+    public KnownStore activeAgain(long nowSeconds) {
+        return withState(State.ACTIVE, nowSeconds).withHeir(0).withNamesake(0);
+    }
+
     public KnownStore withName(String other) {
         return new KnownStore(id, other, place, state, heir, sinceSeconds, traffic, key, namesake);
     }
@@ -110,8 +114,7 @@ public record KnownStore(
 
     /** Returns the advice for a store that is out of use, and may have last copies. */
     public String takeBackAdvice() {
-        return "keep it, and take it back with 'scoutfs archive store add " + name + " " + ShownText.asArgument(place)
-                + "'";
+        return "keep it, and take it back with 'scoutfs archive store accept " + name + "'";
     }
 
     String encode() {

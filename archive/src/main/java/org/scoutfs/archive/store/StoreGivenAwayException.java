@@ -10,7 +10,7 @@ public final class StoreGivenAwayException extends IOException {
         super(
                 fsid == 0
                         ? location + " was retired, and belongs to no volume"
-                        : "%s belongs to the volume with fsid %016x now; 'scoutfs archive adopt' gives it back"
+                        : "%s belongs to the volume with fsid %016x now; 'scoutfs archive store accept' gives it back"
                                 .formatted(location, fsid));
     }
 }

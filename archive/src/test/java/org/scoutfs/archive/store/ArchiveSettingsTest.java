@@ -7,59 +7,12 @@ import org.scoutfs.archive.backend.Fields;
 import org.scoutfs.archive.store.KnownStore.State;
 
 class ArchiveSettingsTest {
-    private static final long YEAR = 365 * 24 * 3600;
-
     private ArchiveSettings settings = ArchiveSettings.NONE;
 
-    /** Gives a store a state, by way of the stored form, and returns whether the volume is warned then. */
-    private boolean set(long id, State state, long seconds) {
+    /** Gives a store a state, by way of the stored form. */
+    private void set(long id, State state, long seconds) {
         KnownStore store = new KnownStore(id, "s" + id, "/s" + id, state, 0, seconds);
-        ArchiveSettings next = settings.with(store);
-        // The volume is in use from the second 10 on.
-        settings = ArchiveSettings.ofObject((state == State.RETIRING ? next.withReplaced(store, 10) : next).encode());
-        return settings.hasFewerStores();
-    }
-
-    @Test
-    void eachLossWantsAStoreUntilFewerAreAccepted() {
-        for (long id = 1; id <= 3; id++) {
-            assertThat(set(id, State.ACTIVE, id)).isFalse();
-        }
-        assertThat(set(1, State.LOST, 10)).isTrue();
-        assertThat(set(2, State.LOST, 11)).isTrue();
-        assertThat(set(2, State.ACTIVE, 12)).isTrue();
-        assertThat(set(4, State.ACTIVE, 13)).isFalse();
-
-        assertThat(set(4, State.LOST, 14)).isTrue();
-        settings = settings.withFewerAccepted();
-        assertThat(set(4, State.LOST, 14)).isFalse();
-        assertThat(set(3, State.LOST, 15)).isTrue();
-    }
-
-    @Test
-    void aNewStoreReplacesOneThatRetiresButNotTwo() {
-        set(1, State.ACTIVE, 0);
-        set(2, State.ACTIVE, 1);
-        set(3, State.ACTIVE, YEAR);
-
-        assertThat(set(1, State.RETIRING, YEAR + 1)).isFalse();
-        assertThat(set(1, State.RETIRED, YEAR + 2)).isFalse();
-        assertThat(set(2, State.RETIRING, YEAR + 3)).isTrue();
-    }
-
-    @Test
-    void retiringIntoAnOldStoreLeavesFewerCopies() {
-        set(1, State.ACTIVE, 0);
-        set(2, State.ACTIVE, 1);
-
-        assertThat(set(1, State.RETIRING, YEAR)).isTrue();
-    }
-
-    @Test
-    void aStoreFromTheBeginningIsASecondCopyAndNoReplacement() {
-        set(1, State.ACTIVE, 0);
-        set(2, State.ACTIVE, 1);
-        assertThat(set(1, State.RETIRING, 20)).isTrue();
+        settings = ArchiveSettings.ofObject(settings.with(store).encode());
     }
 
     @Test

@@ -5,7 +5,7 @@ import java.util.List;
 /** Whether a volume is secure or open, and whether an administrator has accepted that it is open. */
 public enum OpenVolumeAcceptance {
     SECURE,
-    /** The volume is open, and {@code mkfs --open}, {@code secure off} or {@code secure accept-open} has chosen so. */
+    /** The volume is open, and {@code mkfs --open} or {@code secure off} has chosen so. */
     ACCEPTED,
     /** The volume is open, and nobody has accepted that. */
     OPEN,

@@ -116,7 +116,7 @@ class Site:
             self.archive("store", "add", store, f"s3://ours/{name}/{store}", "--endpoint", self.case.endpoint, "--ca-bundle", Path("certs/public.crt").resolve(),
                          *["--key", key] * self.case.encrypted)
             if self.case.encrypted:
-                subprocess.run([SCOUTFS, "archive", "store", "confirm-key", "-p", self.mount, store, "-"], input=key.read_bytes(), stdout=subprocess.DEVNULL, check=True)
+                subprocess.run([SCOUTFS, "archive", "store", "set", "-p", self.mount, store, "--key-copy", "-"], input=key.read_bytes(), stdout=subprocess.DEVNULL, check=True)
 
     def archive(self, *words: object, user: Optional[int] = None) -> None:
         run(SCOUTFS, "archive", *words, "-p", self.mount, user=user)

@@ -93,7 +93,7 @@ install -d "$man/man5" "$man/man7" "$man/man8" "$completions"
 for page in "$root"/packaging/man/*.[578]; do
     install -m 644 "$page" "$man/man${page##*.}/"
 done
-"$home/scoutfs" man-page > "$man/man8/scoutfs.8"
+"$("$home/scoutfs" --java-home)/bin/java" --enable-native-access=ALL-UNNAMED -XX:-UsePerfData -cp "$jar" org.scoutfs.app.ManPageMain > "$man/man8/scoutfs.8"
 "$home/scoutfs" completion bash > "$completions/scoutfs"
 
 echo "installed $prefix/bin/scoutfs, the helpers in $prefix/sbin, the fence agent in $prefix/libexec/scoutfs-fenced"

@@ -81,7 +81,7 @@ class Archive:
         for file in files:
             if (file["state"], file["copies"]) != (state, len(self.stores)):
                 raise Finding(f"{file['path']} is {file['state']} with {file['copies']} copies, and should be {state} with {len(self.stores)}:"
-                              " see 'scoutfs archive explain'")
+                              " see 'scoutfs archive state --explain'")
         return len(files)
 
     def archive(self) -> str:
@@ -149,4 +149,4 @@ def write_file(host: SshHost) -> None:
 
 
 def sums_of(host: SshHost) -> set[str]:
-    return set(host.script("listing the sums of the files", 'cd "$1"; scoutfs archive sums .', host.top).splitlines())
+    return set(host.script("listing the sums of the files", 'cd "$1"; scoutfs archive state --sums .', host.top).splitlines())

@@ -90,7 +90,8 @@ final class MisplacedOptions {
             KnownStore known = Objects.requireNonNull(settings.findStore(place));
             String add = "scoutfs archive store add" + volume + " " + known.name() + " " + ShownText.asArgument(place);
             if (!known.state().isUsable()) {
-                commands.add("# only to take back the " + known.state().word() + " store: " + add);
+                commands.add("# only to take back the " + known.state().word() + " store: scoutfs archive store accept"
+                        + volume + " " + known.name());
             } else if (present.findStore(place) == null || !known.place().equals(place)) {
                 commands.add(add);
             }

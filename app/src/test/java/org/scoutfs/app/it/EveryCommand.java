@@ -39,7 +39,7 @@ final class EveryCommand {
     private static final Set<String> NOT_RUN = Set.of("demo", "simulate", "support");
 
     /** Their standard output has a format that the kernel module's commands or sha256sum demand. */
-    private static final Pattern EXACT = Pattern.compile("(ino-path|get-referring-entries|archive sums) .*");
+    private static final Pattern EXACT = Pattern.compile("(ino-path|get-referring-entries|archive state --sums) .*");
 
     /** A command line, its exit code, a text that it prints, and what standard input repeats forever. */
     private record Row(String command, int exitCode, String text, String input) {
@@ -62,13 +62,13 @@ final class EveryCommand {
             new Row("archive stage -p @mnt --store @store -", 1, "limit of 256 MiB", "x\n"),
             new Row("ino-path -p @mnt @ino", 0, NAME),
             new Row("get-referring-entries -p @mnt @ino", 0, NAME),
-            new Row("archive sums @tree", 0, "\033[2J\\r"),
+            new Row("archive state --sums @tree", 0, "\033[2J\\r"),
             new Row("stat @far", 0, ""),
             new Row("get-attr-x @far", 0, ""),
             new Row("usage --depth 2 @tree", 0, SHOWN),
             new Row("archive state @tree", 0, SHOWN),
             new Row("archive state --json @tree", 0, "\\u009b\\u202e\\udce9\\nFORGED"),
-            new Row("archive explain @file @far", 0, SHOWN),
+            new Row("archive state --explain @file @far", 0, SHOWN),
             new Row("archive ls -p @mnt /tree/@name", 0, "@9223372036854775807"),
             new Row("archive ls -p @mnt /tree/@name", 0, SHOWN + " -> " + SHOWN),
             new Row("archive ls -p @mnt /tree/gone@name", 1, SHOWN),
@@ -82,7 +82,7 @@ final class EveryCommand {
             new Row("archive release -p @mnt --store @store @tree", 0, ""),
             new Row("archive stage -p @mnt --store @store @tree", 0, "6 files were"),
             new Row("archive pin --for 1h @tree", 0, "6 files pinned"),
-            new Row("archive unpin @tree", 0, "6 files unpinned"),
+            new Row("archive pin --cancel @tree", 0, "6 files unpinned"),
             new Row("archive restore -p @mnt --path /tree --into @out --dry-run", 0, SHOWN),
             new Row("archive restore -p @mnt --path /tree --into @out", 0, ": 7 files"),
             new Row("archive stage -p @mnt --store @store @out/tree", 1, "dd/leaf is not on the volume"),

@@ -186,7 +186,9 @@ class OddNamesIT {
             try {
                 String file = mount + "/tree/" + EveryCommand.NAME + "/far";
                 await().atMost(SECONDS, TimeUnit.SECONDS)
-                        .until(() -> InProcess.run("archive", "explain", file).exitCode() == 0);
+                        .until(() -> InProcess.run("archive", "state", "--explain", file)
+                                        .exitCode()
+                                == 0);
                 List<String> command = CommandJvm.command();
                 command.subList(command.indexOf("-cp"), command.size()).clear();
                 command.removeIf(option -> option.contains("Archive"));

@@ -44,8 +44,8 @@ public final class Ownership {
 
     /**
      * Whether a store was missing when its volume was restored, and still belongs to the replaced volume, until
-     * {@code archive adopt} is run. False for a store that the restore could read but not write, which the restored
-     * volume may only stage from.
+     * {@code archive store accept} is run. False for a store that the restore could read but not write, which the
+     * restored volume may only stage from.
      */
     public static boolean awaitsAdoption(Volume volume, ArchiveStore store) throws FsException {
         if (isOwner(volume, store) || !isSuccessor(volume, store)) {
@@ -59,13 +59,13 @@ public final class Ownership {
     /** Returns the message that tells the administrator to adopt a store that still belongs to the replaced volume. */
     public static String adoptionText(ArchiveStore store) {
         return "the store " + store.location() + " still belongs to the volume that this one has replaced, and gets"
-                + " no copies: run 'scoutfs archive adopt'";
+                + " no copies: run 'scoutfs archive store accept NAME'";
     }
 
     /** Returns the message for a volume that uses a retired store, because it has gone back to an earlier time. */
     public static String retiredText(ArchiveStore store) {
         return "the store " + store.location() + " was retired, but the volume is from before that: take the store back"
-                + " with 'scoutfs archive adopt', or add its heir with 'scoutfs archive store add'";
+                + " with 'scoutfs archive store accept NAME', or add its heir with 'scoutfs archive store add'";
     }
 
     private static String attribute(ArchiveStore store) {

@@ -105,7 +105,7 @@ class StoreLifeTest {
             v.awaitCopies(file, A);
 
             assertThat(f.status(file).wanted()).containsExactlyInAnyOrder(A, B);
-            assertThat(v.lines.toString()).contains("archive adopt");
+            assertThat(v.lines.toString()).contains("archive store accept");
         });
     }
 

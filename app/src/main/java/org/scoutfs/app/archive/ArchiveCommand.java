@@ -23,7 +23,6 @@ import picocli.CommandLine.Command;
             StoreCommand.class,
             SettingsCommand.class,
             RunCommand.class,
-            StatusCommand.class,
             VerifyCommand.class,
             ReleaseCommand.class,
             StageCommand.class,

@@ -27,6 +27,7 @@ import org.scoutfs.archive.tape.TapeStores;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Advice;
+import org.scoutfs.common.command.EmptyWords;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.ioctl.VolumePath;
@@ -88,6 +89,8 @@ public final class ArchiveTarget {
             volume = spec.commandLine().getCommandSpec().positionalParameters().stream()
                     .filter(operand -> PATH_LABELS.contains(operand.paramLabel()))
                     .flatMap(operand -> operand.stringValues().stream())
+                    .map(EmptyWords::given)
+                    .filter(operand -> !operand.equals("-"))
                     .map(operand -> NameText.path(operand).toAbsolutePath())
                     .flatMap(path -> Stream.of(path, path.getParent()).filter(Objects::nonNull))
                     .map(ArchiveTarget::volumeAround)

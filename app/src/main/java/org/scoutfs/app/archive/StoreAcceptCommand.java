@@ -124,7 +124,6 @@ final class StoreAcceptCommand extends VolumeStoresCommand {
                             + " within keep-past: 'scoutfs archive ls' and 'undelete' read it with --at @%d")
                     .formatted(known.name(), LocalTimes.text(last.unixSeconds()), last.unixSeconds()));
         }
-        log.plain("the store " + known.shown() + " belongs to this volume now: restart its agents");
     }
 
     private void acceptCopy(Roster roster, Stamps stamps, KnownStore known, AgentLog log)

@@ -75,7 +75,7 @@ public final class SuperBlockCommands {
                             || slot >= VolumeLayout.QUORUM_SLOTS
                             || now.quorumConfig().slot(slot).family() == InetAddr.FAMILY_NONE) {
                         throw mistake("--lost-slot " + slot
-                                + " is no slot of the volume: 'scoutfs quorum status' lists them");
+                                + " is no slot of the volume: 'scoutfs status --long' lists them");
                     }
                 }
                 UnmountedDevices.requireUnused(meta, now, "change the quorum config", Set.copyOf(lost));

@@ -169,7 +169,7 @@ final class UnmountedDevices {
                     lines,
                     hasClients
                             ? new Advice(
-                                    "'scoutfs mounts META-DEVICE' shows who has it. Unmount it there; if that mount has"
+                                    "'scoutfs status META-DEVICE' shows who has it. Unmount it there; if that mount has"
                                             + " crashed, mount the volume once, which recovers it, and unmount it")
                             : adviceOnUnknown(superBlock, used.keySet()));
         }

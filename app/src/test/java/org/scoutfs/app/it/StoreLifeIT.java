@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -393,6 +393,15 @@ class StoreLifeIT {
         onRestored("restored", top -> {
             assertThat(top.resolve("changed")).hasContent("second version");
             assertThat(top.resolve("only-second")).hasContent("only-second");
+
+            assertThat(succeedAsUser("store", "accept", "-p", top.toString(), "second"))
+                    .contains("copy them within keep-past", "its agents archive into it");
+            Programs.shell(SECONDS, "echo later > '%s/later'".formatted(top));
+            await("the running agent archives into the accepted store")
+                    .atMost(2, TimeUnit.MINUTES)
+                    .pollInterval(1, TimeUnit.SECONDS)
+                    .until(() ->
+                            succeedAsUser("state", "--json", top + "/later").contains("\"copies\":2"));
         });
     }
 
@@ -512,7 +521,7 @@ class StoreLifeIT {
     }
 
     /** Mounts a restored volume, and gives it an agent without options. */
-    private static void onRestored(String directory, Consumer<Path> check) throws Exception {
+    private static void onRestored(String directory, ThrowingConsumer<Path> check) throws Exception {
         try (TestVolume restored = TestVolume.existing(dir.resolve(directory));
                 ArchiveAgent its = ArchiveAgent.withoutStore(restored.mountPoint(), dir.resolve("agent.log"))) {
             restored.mount("");

@@ -37,7 +37,7 @@ class ChangeQuorumConfigTest {
     private static final long RID = 0x1234_5678_9abc_de00L;
     private static final String MUST_BE_UNMOUNTED =
             "The filesystem must be fully recovered and cleanly unmounted to change the quorum config\n"
-                    + "change-quorum-config: 'scoutfs mounts META-DEVICE' shows who has it. Unmount it there; if that"
+                    + "change-quorum-config: 'scoutfs status META-DEVICE' shows who has it. Unmount it there; if that"
                     + " mount has crashed, mount the volume once, which recovers it, and unmount it\n"
                     + "scoutfs: change-quorum-config failed: Device or resource busy (16)\n";
 

@@ -110,7 +110,7 @@ class PrepareEmptyDataDeviceTest {
         assertThat(result.err())
                 .startsWith("meta superblock mounted clients btree is not empty.\n")
                 .contains("The filesystem must be fully recovered and cleanly unmounted to determine if the data device"
-                        + " is empty.\nprepare-empty-data-device: 'scoutfs mounts ")
+                        + " is empty.\nprepare-empty-data-device: 'scoutfs status ")
                 .endsWith("\nscoutfs: prepare-empty-data-device failed: Device or resource busy (16)\n");
     }
 

@@ -218,8 +218,7 @@ final class RulesParser {
         for (String text : table.texts("stores")) {
             Long id = names.store(PastedText.strip(text));
             if (id == null) {
-                throw table.error(
-                        "stores", "'" + text + "' is no store of the volume: see 'scoutfs archive store list'");
+                throw table.error("stores", "'" + text + "' is no store of the volume: see 'scoutfs status'");
             }
             ids.add(id);
         }

@@ -231,14 +231,12 @@ final class ColdObjects {
             // Intelligent-Tiering objects stay warm once restored, so only other classes take a number of days.
             wish.days(bucket.settings().restoreDays());
         }
-        bucket.requests()
-                .send(
-                        "restore " + bucket.describe(name),
-                        () -> bucket.client()
-                                .restoreObject(request -> request.bucket(bucket.bucket())
-                                        .key(bucket.key(name))
-                                        .versionId(version)
-                                        .restoreRequest(wish.build())));
+        bucket.send(
+                "restore " + bucket.describe(name),
+                s3 -> s3.restoreObject(request -> request.bucket(bucket.bucket())
+                        .key(bucket.key(name))
+                        .versionId(version)
+                        .restoreRequest(wish.build())));
     }
 
     private static boolean isDeep(HeadObjectResponse object) {

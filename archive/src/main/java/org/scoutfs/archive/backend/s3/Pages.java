@@ -3,8 +3,10 @@ package org.scoutfs.archive.backend.s3;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** Reads the pages of one listing, of any kind. It fails instead of looping, or of ending early. Not thread-safe. */
 final class Pages<P> {
@@ -12,7 +14,7 @@ final class Pages<P> {
 
     private final S3Bucket bucket;
     private final String what;
-    private final Function<@Nullable P, P> request;
+    private final BiFunction<S3Client, @Nullable P, P> request;
     private final Function<P, Shape> shapes;
 
     private @Nullable P last;
@@ -57,7 +59,7 @@ final class Pages<P> {
      * @param what the action, as words that complete "cannot ..."
      * @param request asks for the page after the given one, or for the first page if that is null
      */
-    Pages(S3Bucket bucket, String what, Function<@Nullable P, P> request, Function<P, Shape> shapes) {
+    Pages(S3Bucket bucket, String what, BiFunction<S3Client, @Nullable P, P> request, Function<P, Shape> shapes) {
         this.bucket = bucket;
         this.what = what;
         this.request = request;
@@ -75,7 +77,7 @@ final class Pages<P> {
         if (before != null && !before.hasMarker()) {
             throw stuck("neither ends the listing nor names the next page");
         }
-        P page = bucket.requests().send(what, () -> request.apply(former));
+        P page = bucket.send(what, s3 -> request.apply(s3, former));
         Shape now = shapes.apply(page);
         if (before != null
                 && (!now.entries.isEmpty() && now.entries.equals(before.entries)

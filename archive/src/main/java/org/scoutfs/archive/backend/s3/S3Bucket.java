@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.RetriedRequests;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
@@ -49,6 +50,15 @@ record S3Bucket(S3Client client, S3Name name, S3Settings settings, RetriedReques
 
     String bucket() {
         return name.bucket();
+    }
+
+    /**
+     * Sends a request, and repeats it after temporary failures.
+     *
+     * @param what the action, as words that complete "cannot ..."
+     */
+    <T> T send(String what, Function<S3Client, T> request) throws IOException {
+        return requests.send(what, () -> request.apply(client));
     }
 
     /** Returns the same bucket with fewer retries, for requests that must be answered soon. */

@@ -170,7 +170,9 @@ final class S3Clients {
             return endpoint != null ? DEFAULT_REGION : environment.role().region();
         } catch (SdkClientException e) {
             throw new IllegalArgumentException(
-                    "the server of the bucket is not known: give --endpoint, or --region for Amazon S3", e);
+                    "the server of the bucket is not known: give --endpoint, or --region for Amazon S3. A command"
+                            + " without these options takes s3://BUCKET/PREFIX?endpoint=URL",
+                    e);
         }
     }
 

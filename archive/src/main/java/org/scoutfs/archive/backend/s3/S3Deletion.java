@@ -36,12 +36,10 @@ final class S3Deletion {
 
     private void delete(String name) throws IOException {
         try {
-            bucket.requests()
-                    .send(
-                            "remove " + bucket.describe(name),
-                            () -> bucket.client()
-                                    .deleteObject(request ->
-                                            request.bucket(bucket.bucket()).key(bucket.key(name))));
+            bucket.send(
+                    "remove " + bucket.describe(name),
+                    s3 -> s3.deleteObject(
+                            request -> request.bucket(bucket.bucket()).key(bucket.key(name))));
         } catch (RefusedException e) {
             if (!e.isMissingObject()) {
                 throw e;
@@ -60,13 +58,11 @@ final class S3Deletion {
                 .toList();
         List<S3Error> errors;
         try {
-            errors = bucket.requests()
-                    .send(
-                            "remove objects in " + bucket.name().place(),
-                            () -> bucket.client()
-                                    .deleteObjects(request -> request.bucket(bucket.bucket())
-                                            .delete(what -> what.objects(keys).quiet(true)))
-                                    .errors());
+            errors = bucket.send(
+                    "remove objects in " + bucket.name().place(),
+                    s3 -> s3.deleteObjects(request -> request.bucket(bucket.bucket())
+                                    .delete(what -> what.objects(keys).quiet(true)))
+                            .errors());
         } catch (RefusedException e) {
             if (e.isUnsupported()) {
                 supportsBatches = false;

@@ -63,12 +63,9 @@ final class S3Parts {
 
     private String upload(UploadPartRequest request, Body part) throws IOException {
         try {
-            return bucket.requests()
-                    .send(
-                            "write part " + request.partNumber() + " of " + bucket.describe(name),
-                            () -> bucket.client()
-                                    .uploadPart(request, part.forRequest())
-                                    .eTag());
+            return bucket.send(
+                    "write part " + request.partNumber() + " of " + bucket.describe(name),
+                    s3 -> s3.uploadPart(request, part.forRequest()).eTag());
         } catch (RefusedException e) {
             throw explained(e);
         }
@@ -97,13 +94,12 @@ final class S3Parts {
                 CompletedMultipartUpload.builder().parts(sent).build();
         AtomicInteger tries = new AtomicInteger();
         try {
-            bucket.requests().send("finish the upload of " + bucket.describe(name), () -> {
+            bucket.send("finish the upload of " + bucket.describe(name), s3 -> {
                 tries.incrementAndGet();
-                return bucket.client()
-                        .completeMultipartUpload(request -> request.bucket(bucket.bucket())
-                                .key(bucket.key(name))
-                                .uploadId(uploadId)
-                                .multipartUpload(all));
+                return s3.completeMultipartUpload(request -> request.bucket(bucket.bucket())
+                        .key(bucket.key(name))
+                        .uploadId(uploadId)
+                        .multipartUpload(all));
             });
         } catch (RefusedException e) {
             // After a retry, 404 may mean that the first try succeeded and its answer was lost. Without a retry, an

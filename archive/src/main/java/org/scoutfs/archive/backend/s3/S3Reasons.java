@@ -78,9 +78,7 @@ final class S3Reasons {
                         + AGENTS_KEYS;
             case "ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired", "InvalidToken" ->
                 "the credentials have expired: get new ones";
-            case "AccessDenied", "AllAccessDisabled", "AccountProblem" ->
-                "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'"
-                        + serverMessage(failure);
+            case "AccessDenied", "AllAccessDisabled", "AccountProblem" -> denied(failure);
             case "NoSuchBucket" ->
                 "there is no bucket '" + bucket + "' at " + server + ": create it, or correct its name or the endpoint";
             case "RequestTimeTooSkewed" -> clock(failure);
@@ -99,9 +97,7 @@ final class S3Reasons {
     private String byStatus(S3Failure failure) {
         return switch (failure.status()) {
             case 301, 307 -> region(failure);
-            case 403 ->
-                "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'"
-                        + serverMessage(failure);
+            case 403 -> denied(failure);
             case 413 ->
                 "the request is too large for " + server + " or for a proxy in front of it" + serverMessage(failure);
             case 507 -> "the disks of " + server + " are full" + serverMessage(failure);
@@ -116,6 +112,11 @@ final class S3Reasons {
     private static String serverMessage(S3Failure failure) {
         String words = (failure.code() + " " + failure.message()).strip();
         return words.isEmpty() ? "" : " (" + words + ")";
+    }
+
+    private String denied(S3Failure failure) {
+        return "the credentials have no right to do that: ask the owner of bucket '" + bucket + "'"
+                + serverMessage(failure);
     }
 
     private String region(S3Failure failure) {

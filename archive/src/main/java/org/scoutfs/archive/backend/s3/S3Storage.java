@@ -196,11 +196,10 @@ public final class S3Storage implements ObjectStorage {
         Pages<ListObjectsV2Response> pages = new Pages<>(
                 bucket,
                 "list " + bucket.name().place(),
-                last -> bucket.client()
-                        .listObjectsV2(request -> request.bucket(bucket.bucket())
-                                .prefix(top + prefix)
-                                .startAfter(after.isEmpty() || last != null ? null : top + after)
-                                .continuationToken(last == null ? null : last.nextContinuationToken())),
+                (s3, last) -> s3.listObjectsV2(request -> request.bucket(bucket.bucket())
+                        .prefix(top + prefix)
+                        .startAfter(after.isEmpty() || last != null ? null : top + after)
+                        .continuationToken(last == null ? null : last.nextContinuationToken())),
                 page -> Pages.Shape.of(page.name(), page.contents(), page.isTruncated(), page.nextContinuationToken()));
         for (ListObjectsV2Response page = pages.next(); page != null; page = pages.next()) {
             for (S3Object object : page.contents()) {

@@ -41,12 +41,7 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
 
     @Override
     public boolean isEnabled() throws IOException {
-        return bucket.requests()
-                        .send(
-                                "read the versioning of bucket '" + bucket.bucket() + "'",
-                                () -> bucket.client().getBucketVersioning(request -> request.bucket(bucket.bucket())))
-                        .status()
-                == BucketVersioningStatus.ENABLED;
+        return Versioning.status(bucket) == BucketVersioningStatus.ENABLED;
     }
 
     @Override
@@ -54,11 +49,10 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
         Pages<ListObjectVersionsResponse> pages = new Pages<>(
                 bucket,
                 "list the versions in " + bucket.name().place(),
-                last -> bucket.client()
-                        .listObjectVersions(request -> request.bucket(bucket.bucket())
-                                .prefix(bucket.name().prefix() + prefix)
-                                .keyMarker(last == null ? null : last.nextKeyMarker())
-                                .versionIdMarker(last == null ? null : last.nextVersionIdMarker())),
+                (s3, last) -> s3.listObjectVersions(request -> request.bucket(bucket.bucket())
+                        .prefix(bucket.name().prefix() + prefix)
+                        .keyMarker(last == null ? null : last.nextKeyMarker())
+                        .versionIdMarker(last == null ? null : last.nextVersionIdMarker())),
                 page -> Pages.Shape.of(
                         page.name(),
                         Stream.concat(page.versions().stream(), page.deleteMarkers().stream())
@@ -105,13 +99,11 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
         if (!marker.isMarker()) {
             throw new IllegalArgumentException("only markers are removed: " + marker);
         }
-        bucket.requests()
-                .send(
-                        "undo the deletion of " + bucket.describe(marker.name()),
-                        () -> bucket.client()
-                                .deleteObject(request -> request.bucket(bucket.bucket())
-                                        .key(bucket.key(marker.name()))
-                                        .versionId(marker.id())));
+        bucket.send(
+                "undo the deletion of " + bucket.describe(marker.name()),
+                s3 -> s3.deleteObject(request -> request.bucket(bucket.bucket())
+                        .key(bucket.key(marker.name()))
+                        .versionId(marker.id())));
     }
 
     @Override
@@ -127,16 +119,14 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
                     || version.bytes() > 0 && version.checksum().contains("-")) {
                 copyInParts(version, storageClass, what);
             } else {
-                bucket.requests()
-                        .send(
-                                what,
-                                () -> bucket.client()
-                                        .copyObject(request -> request.sourceBucket(bucket.bucket())
-                                                .sourceKey(key)
-                                                .sourceVersionId(version.id())
-                                                .destinationBucket(bucket.bucket())
-                                                .destinationKey(key)
-                                                .storageClass(storageClass)));
+                bucket.send(
+                        what,
+                        s3 -> s3.copyObject(request -> request.sourceBucket(bucket.bucket())
+                                .sourceKey(key)
+                                .sourceVersionId(version.id())
+                                .destinationBucket(bucket.bucket())
+                                .destinationKey(key)
+                                .storageClass(storageClass)));
             }
         } catch (RefusedException e) {
             if (!List.of(ColdObjects.CODE, "ObjectNotInActiveTierError").contains(e.code())) {
@@ -181,18 +171,16 @@ record S3Versions(S3Bucket bucket, ColdObjects cold, HostRandom random) implemen
             for (long at = 0; at < version.bytes(); at += partBytes) {
                 int number = parts.size() + 1;
                 String range = "bytes=" + at + "-" + (Math.min(version.bytes(), at + partBytes) - 1);
-                CopyPartResult copied = bucket.requests()
-                        .send(
+                CopyPartResult copied = bucket.send(
                                 what,
-                                () -> bucket.client()
-                                        .uploadPartCopy(request -> request.sourceBucket(bucket.bucket())
-                                                .sourceKey(key)
-                                                .sourceVersionId(version.id())
-                                                .copySourceRange(range)
-                                                .destinationBucket(bucket.bucket())
-                                                .destinationKey(key)
-                                                .uploadId(id)
-                                                .partNumber(number)))
+                                s3 -> s3.uploadPartCopy(request -> request.sourceBucket(bucket.bucket())
+                                        .sourceKey(key)
+                                        .sourceVersionId(version.id())
+                                        .copySourceRange(range)
+                                        .destinationBucket(bucket.bucket())
+                                        .destinationKey(key)
+                                        .uploadId(id)
+                                        .partNumber(number)))
                         .copyPartResult();
                 String etag = bucket.required(copied == null ? null : copied.eTag(), "the ETag of a part");
                 parts.add(CompletedPart.builder().partNumber(number).eTag(etag).build());

@@ -74,14 +74,12 @@ final class UnfinishedUploads {
 
     /** Starts an upload, and returns its id. */
     static String start(S3Bucket bucket, String name, @Nullable String storageClass) throws IOException {
-        String id = bucket.requests()
-                .send(
-                        "begin the upload of " + bucket.describe(name),
-                        () -> bucket.client()
-                                .createMultipartUpload(request -> request.bucket(bucket.bucket())
-                                        .key(bucket.key(name))
-                                        .storageClass(storageClass))
-                                .uploadId());
+        String id = bucket.send(
+                "begin the upload of " + bucket.describe(name),
+                s3 -> s3.createMultipartUpload(request -> request.bucket(bucket.bucket())
+                                .key(bucket.key(name))
+                                .storageClass(storageClass))
+                        .uploadId());
         return bucket.required(id, "the id of an upload");
     }
 
@@ -148,11 +146,10 @@ final class UnfinishedUploads {
         Pages<ListMultipartUploadsResponse> pages = new Pages<>(
                 bucket,
                 "list uploads into " + bucket.name().place(),
-                last -> bucket.client()
-                        .listMultipartUploads(request -> request.bucket(bucket.bucket())
-                                .prefix(bucket.name().prefix() + prefix)
-                                .keyMarker(last == null ? null : last.nextKeyMarker())
-                                .uploadIdMarker(last == null ? null : last.nextUploadIdMarker())),
+                (s3, last) -> s3.listMultipartUploads(request -> request.bucket(bucket.bucket())
+                        .prefix(bucket.name().prefix() + prefix)
+                        .keyMarker(last == null ? null : last.nextKeyMarker())
+                        .uploadIdMarker(last == null ? null : last.nextUploadIdMarker())),
                 page -> Pages.Shape.of(
                         page.bucket(),
                         page.uploads(),
@@ -192,11 +189,10 @@ final class UnfinishedUploads {
         Pages<ListPartsResponse> pages = new Pages<>(
                 bucket,
                 "list parts of " + bucket.describe(name),
-                last -> bucket.client()
-                        .listParts(request -> request.bucket(bucket.bucket())
-                                .key(bucket.key(name))
-                                .uploadId(uploadId)
-                                .partNumberMarker(last == null ? null : last.nextPartNumberMarker())),
+                (s3, last) -> s3.listParts(request -> request.bucket(bucket.bucket())
+                        .key(bucket.key(name))
+                        .uploadId(uploadId)
+                        .partNumberMarker(last == null ? null : last.nextPartNumberMarker())),
                 page -> Pages.Shape.of(page.bucket(), page.parts(), page.isTruncated(), page.nextPartNumberMarker()));
         for (ListPartsResponse page = pages.next(); page != null; page = pages.next()) {
             parts.addAll(page.parts());
@@ -208,13 +204,11 @@ final class UnfinishedUploads {
     /** Removes an unfinished upload. One that is already gone is not an error. */
     static void abort(S3Bucket bucket, String name, String uploadId) throws IOException {
         try {
-            bucket.requests()
-                    .send(
-                            "cancel the upload of " + bucket.describe(name),
-                            () -> bucket.client()
-                                    .abortMultipartUpload(request -> request.bucket(bucket.bucket())
-                                            .key(bucket.key(name))
-                                            .uploadId(uploadId)));
+            bucket.send(
+                    "cancel the upload of " + bucket.describe(name),
+                    s3 -> s3.abortMultipartUpload(request -> request.bucket(bucket.bucket())
+                            .key(bucket.key(name))
+                            .uploadId(uploadId)));
         } catch (RefusedException e) {
             if (!isGone(e)) {
                 throw e;

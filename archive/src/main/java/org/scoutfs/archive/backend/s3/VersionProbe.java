@@ -3,10 +3,11 @@ package org.scoutfs.archive.backend.s3;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.KeptVersions.Protection;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -21,10 +22,9 @@ record VersionProbe(S3Bucket bucket, String name) {
         PutObjectRequest request = Md5.of(Body.of(body))
                 .addTo(PutObjectRequest.builder().bucket(bucket.bucket()).key(bucket.key(name)))
                 .build();
-        String version = bucket.requests()
-                .send(
+        String version = bucket.send(
                         "write " + bucket.describe(name),
-                        () -> bucket.client().putObject(request, Body.of(body).forRequest()))
+                        s3 -> s3.putObject(request, Body.of(body).forRequest()))
                 .versionId();
         if (version == null || version.equals("null")) {
             hide();
@@ -60,31 +60,28 @@ record VersionProbe(S3Bucket bucket, String name) {
     }
 
     private @Nullable String hide(Consumer<AwsRequestOverrideConfiguration.Builder> more) throws IOException {
-        return attempt(() -> bucket.client()
-                        .deleteObject(request -> request.bucket(bucket.bucket())
-                                .key(bucket.key(name))
-                                .overrideConfiguration(more)))
+        return attempt(s3 -> s3.deleteObject(request ->
+                        request.bucket(bucket.bucket()).key(bucket.key(name)).overrideConfiguration(more)))
                 .map(answer -> answer.versionId())
                 .orElse(null);
     }
 
     /** Servers check the rights for these two requests separately. */
     private void tryToDelete(String version) throws IOException {
-        attempt(() -> bucket.client()
-                .deleteObject(request ->
-                        request.bucket(bucket.bucket()).key(bucket.key(name)).versionId(version)));
+        attempt(s3 -> s3.deleteObject(
+                request -> request.bucket(bucket.bucket()).key(bucket.key(name)).versionId(version)));
         ObjectIdentifier one = ObjectIdentifier.builder()
                 .key(bucket.key(name))
                 .versionId(version)
                 .build();
-        attempt(() -> bucket.client()
-                .deleteObjects(request -> request.bucket(bucket.bucket()).delete(what -> what.objects(one))));
+        attempt(s3 ->
+                s3.deleteObjects(request -> request.bucket(bucket.bucket()).delete(what -> what.objects(one))));
     }
 
     /** Returns nothing if the server refuses. A server that fails has not refused. */
-    private <T> Optional<T> attempt(Supplier<T> request) throws IOException {
+    private <T> Optional<T> attempt(Function<S3Client, T> request) throws IOException {
         try {
-            return Optional.of(bucket.requests().send("remove " + bucket.describe(name), request::get));
+            return Optional.of(bucket.send("remove " + bucket.describe(name), request));
         } catch (RefusedException e) {
             if (e.isOverload() && !e.isUnsupported()) {
                 throw e;

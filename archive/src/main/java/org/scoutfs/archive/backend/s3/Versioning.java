@@ -1,9 +1,11 @@
 package org.scoutfs.archive.backend.s3;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
 /**
  * Finds out whether a bucket keeps old versions of objects. If the credentials may not ask for that, a version id in
@@ -66,11 +68,15 @@ final class Versioning implements ExecutionInterceptor {
     }
 
     private static boolean askServer(S3Bucket bucket) throws IOException {
-        String status = bucket.requests()
-                .send(
+        BucketVersioningStatus status = status(bucket);
+        return status == BucketVersioningStatus.ENABLED || status == BucketVersioningStatus.SUSPENDED;
+    }
+
+    /** Returns null if the bucket never had versioning. */
+    static @Nullable BucketVersioningStatus status(S3Bucket bucket) throws IOException {
+        return bucket.send(
                         "read the versioning of bucket '" + bucket.bucket() + "'",
-                        () -> bucket.client().getBucketVersioning(request -> request.bucket(bucket.bucket())))
-                .statusAsString();
-        return "Enabled".equals(status) || "Suspended".equals(status);
+                        s3 -> s3.getBucketVersioning(request -> request.bucket(bucket.bucket())))
+                .status();
     }
 }

@@ -33,6 +33,7 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.ArchiveContents.WaitingProgram;
+import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
 import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;
@@ -509,6 +510,16 @@ public final class FakeVolume implements Volume {
                     offline,
                     inode.mtime,
                     inode.ctime);
+        }
+
+        @Override
+        public long size() {
+            return inode.bytes.length;
+        }
+
+        @Override
+        public List<MappedExtent> extents(long offset, long bytes, int limit) {
+            throw new UnsupportedOperationException("this file knows its ranges without extents");
         }
 
         @Override

@@ -11,6 +11,7 @@ import org.scoutfs.common.ioctl.StatMore;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.vfs.ArchiveFiles;
+import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
 
 /**
  * An open inode of a {@link MountedVolume}. With FUSE, the kernel holds the inode's lock while a write waits for
@@ -18,8 +19,6 @@ import org.scoutfs.vfs.ArchiveFiles;
  * agent would deadlock.
  */
 final class MountedFile implements VolumeFile {
-    /** A length that covers all blocks of a file, including those allocated beyond its end. */
-    private static final long EVERYTHING = Long.MAX_VALUE & -BLOCK;
 
     private final MountedVolume volume;
     private final long ino;
@@ -41,16 +40,20 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public State state() throws FsException {
-        StatMore more = Attempt.to("read the attributes of the file", file::statMore);
-        FileCalls.Stat stat = Attempt.to("read the attributes of the file", () -> FileCalls.stat(file));
-        return new State(
-                stat.isRegular(),
-                stat.size(),
-                more.dataVersion(),
-                more.onlineBlocks(),
-                more.offlineBlocks(),
-                stat.mtime(),
-                stat.ctime());
+        try {
+            StatMore more = file.statMore();
+            FileCalls.Stat stat = FileCalls.stat(file);
+            return new State(
+                    stat.isRegular(),
+                    stat.size(),
+                    more.dataVersion(),
+                    more.onlineBlocks(),
+                    more.offlineBlocks(),
+                    stat.mtime(),
+                    stat.ctime());
+        } catch (FsException e) {
+            throw cannot("read the attributes of the file", e);
+        }
     }
 
     @Override
@@ -61,22 +64,21 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public int read(long offset, MemorySegment to) throws FsException {
-        return Attempt.to("read the file", () -> file.read(offset, to));
+        try {
+            return file.read(offset, to);
+        } catch (FsException e) {
+            throw cannot("read the file", e);
+        }
     }
 
     @Override
-    public long nextData(long offset) throws FsException {
-        return ExtentRanges.nextData(offset, FileCalls.stat(file).size(), file::extents);
+    public long size() throws FsException {
+        return FileCalls.stat(file).size();
     }
 
     @Override
-    public List<Range> offline(long from, long to) throws FsException {
-        return ExtentRanges.offline(from, to, file::extents);
-    }
-
-    @Override
-    public List<Range> online(long from, long to) throws FsException {
-        return ExtentRanges.online(from, to, file::extents);
+    public List<MappedExtent> extents(long offset, long bytes, int limit) throws FsException {
+        return file.extents(offset, bytes, limit);
     }
 
     @Override
@@ -86,21 +88,20 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public void setRecord(String name, String text) throws FsException {
-        Attempt.to(
-                "set an archive attribute of the file",
-                () -> volume.indexes()
-                        .change(List.of(new AttributeChange(ino, name, text)), VolumeIndexes.Failed.THROW));
+        try {
+            volume.indexes().change(List.of(new AttributeChange(ino, name, text)), VolumeIndexes.Failed.THROW);
+        } catch (FsException e) {
+            throw cannot("set an archive attribute of the file", e);
+        }
     }
 
     @Override
     public boolean replaceRecord(RecordChange change) throws FsException {
-        return Attempt.to(
-                "set an archive attribute of the file", () -> volume.batches().replace(change));
-    }
-
-    @Override
-    public void release(long version) throws FsException {
-        release(version, new Range(0, EVERYTHING));
+        try {
+            return volume.replaceRecord(change);
+        } catch (FsException e) {
+            throw cannot("set an archive attribute of the file", e);
+        }
     }
 
     @Override
@@ -113,14 +114,21 @@ final class MountedFile implements VolumeFile {
 
     @Override
     public void stage(long version, long offset, MemorySegment bytes) throws FsException {
-        if (executed) {
-            stageByMove(version, offset, bytes);
-            return;
+        try {
+            if (executed) {
+                stageByMove(version, offset, bytes);
+            } else {
+                stageByWrite(version, offset, bytes);
+            }
+        } catch (FsException e) {
+            throw cannot(
+                    executed ? "move contents into the file from a temporary one" : "stage contents into the file", e);
         }
+    }
+
+    private void stageByWrite(long version, long offset, MemorySegment bytes) throws FsException {
         for (long done = 0; done < bytes.byteSize(); ) {
-            long at = done;
-            int count = Attempt.to(
-                    "stage contents into the file", () -> file.stage(version, offset + at, bytes.asSlice(at)));
+            int count = file.stage(version, offset + done, bytes.asSlice(done));
             if (count <= 0 || (count % BLOCK != 0 && done + count < bytes.byteSize())) {
                 throw new FsException(Errno.EIO, "the mount staged " + count + " of " + bytes.byteSize() + " bytes");
             }
@@ -137,13 +145,11 @@ final class MountedFile implements VolumeFile {
     }
 
     private void stageByMove(long version, long offset, MemorySegment bytes) throws FsException {
-        try (IoctlFile temporary = Attempt.to("make a temporary file in the volume", volume::temporary)) {
+        try (IoctlFile temporary = volume.temporary()) {
             for (long done = 0; done < bytes.byteSize(); ) {
                 done += temporary.write(done, bytes.asSlice(done));
             }
-            Attempt.to(
-                    "move the staged blocks into the file",
-                    () -> file.moveBlocks(temporary, 0, bytes.byteSize(), offset, version, ArchiveFiles.MOVE_STAGE));
+            file.moveBlocks(temporary, 0, bytes.byteSize(), offset, version, ArchiveFiles.MOVE_STAGE);
         }
     }
 
@@ -155,5 +161,15 @@ final class MountedFile implements VolumeFile {
         } else {
             Closes.OF_HOST.close(ino, file::closeWithoutSync);
         }
+    }
+
+    /** Adds the action to a failure that has no text: "Operation not permitted" alone does not say which operation. */
+    static FsException cannot(String action, FsException e) {
+        boolean explained =
+                e.getMessage() != null && !e.getMessage().equals(e.errno().text());
+        return explained
+                ? e
+                : new FsException(
+                        e.errno(), "cannot " + action + ": " + e.errno().text(), e);
     }
 }

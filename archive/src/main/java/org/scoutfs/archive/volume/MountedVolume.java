@@ -7,42 +7,31 @@ import java.lang.foreign.ValueLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ProcessIdentity;
-import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.BulkOrder;
-import org.scoutfs.bulk.FileRequest;
-import org.scoutfs.bulk.NewRecord;
-import org.scoutfs.bulk.RecordChange;
-import org.scoutfs.bulk.SmallFile;
-import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.common.ioctl.IoctlFile;
 import org.scoutfs.common.mounts.MountedDevices;
-import org.scoutfs.common.mounts.Roster;
 import org.scoutfs.common.mounts.VolumeUsage;
 import org.scoutfs.device.Access;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.fs.ArchiveContents.WaitingProgram;
 import org.scoutfs.ioctl.MailboxStep;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.OpenFlags;
-import org.scoutfs.libc.ShownText;
-import org.scoutfs.mount.Mount;
 import org.scoutfs.vfs.ArchiveFiles;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 import org.scoutfs.vfs.ArchiveQueries;
 import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
+import org.scoutfs.vfs.ArchiveQueries.XattrIndexEntry;
+import org.scoutfs.vfs.ArchiveQueries.XattrTotal;
 import org.scoutfs.vfs.VolumeDetails.StatfsMore;
 
 /** Accesses a volume through a mount on this host. */
-public final class MountedVolume implements Volume {
-    private static final int BLOCK = 4096;
-    private static final int GROUP = 1024;
-    private static final long ALL_OPS = 7;
-    private static final SeqEntry LAST = new SeqEntry(-1L, -1L);
+public final class MountedVolume extends BatchedVolume {
+    private static final int LIST_BYTES = 64 << 10;
 
     /**
      * The inode number that opens the root directory by handle through FUSE
@@ -53,7 +42,6 @@ public final class MountedVolume implements Volume {
     private final IoctlFile root;
     private final String path;
     private final StatfsMore ids;
-    private final FileBatches batches;
 
     /** Whether {@link #requireFormat} has passed. This is cached, because asking takes the lock of the root. */
     private volatile boolean hasFormat;
@@ -66,14 +54,14 @@ public final class MountedVolume implements Volume {
     public MountedVolume(String path) throws FsException {
         this.path = path;
         this.root = IoctlFile.open(path, OpenFlags.O_RDONLY);
-        this.batches = new FileBatches(root);
+
         try {
             this.ids = root.statfsMore();
         } catch (FsException e) {
             root.close();
             throw new FsException(
                     e.errno(),
-                    "no ScoutFS volume is mounted at '" + path + "'; 'scoutfs mounts' shows where they are",
+                    "no ScoutFS volume is mounted at '" + path + "'; 'scoutfs status' shows where they are",
                     e);
         }
     }
@@ -146,20 +134,21 @@ public final class MountedVolume implements Volume {
         }
     }
 
-    static Set<String> idents(Roster roster) {
-        return roster.clients().keySet().stream()
-                .map(rid -> Mount.ident(roster.fsid(), rid))
-                .collect(Collectors.toSet());
-    }
-
     @Override
     public Map<String, String> rootMarks(String prefix) throws FsException {
-        return new MountedIndexes(this, root).rootMarks(prefix);
-    }
-
-    @Override
-    public void setRootMark(String name, @Nullable String value) throws FsException {
-        indexes().change(List.of(new AttributeChange(ROOT, name, value)), VolumeIndexes.Failed.THROW);
+        Map<String, String> marks = new TreeMap<>();
+        try (IoctlFile directory = openToRead(ROOT)) {
+            for (byte[] hidden : directory
+                    .listHidden(new ArchiveQueries.XattrPosition(0, 0), LIST_BYTES)
+                    .names()) {
+                String name = NameText.decode(hidden);
+                String value = name.startsWith(prefix) ? FileCalls.getXattr(directory, name) : null;
+                if (value != null) {
+                    marks.put(name, value);
+                }
+            }
+        }
+        return marks;
     }
 
     @Override
@@ -183,15 +172,16 @@ public final class MountedVolume implements Volume {
     @Override
     public VolumeFile open(long ino, Access access) throws FsException {
         try {
-            return Attempt.to("open the file by its number", () -> openByNumber(ino, access));
+            return openByNumber(ino, access);
         } catch (FsException e) {
-            if (e.errno() == Errno.EPERM) {
-                throw new FsException(
-                        e.errno(),
-                        e.getMessage() + "; the agent has to run as root, and no sandbox may forbid open_by_handle_at",
-                        e);
-            }
-            throw e;
+            FsException why = MountedFile.cannot("open the file by its number", e);
+            throw e.errno() != Errno.EPERM
+                    ? why
+                    : new FsException(
+                            e.errno(),
+                            why.getMessage()
+                                    + "; the agent has to run as root, and no sandbox may forbid open_by_handle_at",
+                            e);
         }
     }
 
@@ -230,7 +220,7 @@ public final class MountedVolume implements Volume {
         }
     }
 
-    IoctlFile openToRead(long ino) throws FsException {
+    private IoctlFile openToRead(long ino) throws FsException {
         try {
             return openInode(ino, OpenFlags.O_RDONLY);
         } catch (FsException e) {
@@ -253,30 +243,6 @@ public final class MountedVolume implements Volume {
         }
     }
 
-    @Override
-    public List<SmallFile> readSmall(List<Long> inos, String record) {
-        return batches.read(inos, record);
-    }
-
-    @Override
-    public Set<Long> replaceRecords(List<RecordChange> changes) {
-        return batches.replace(changes);
-    }
-
-    @Override
-    public Set<Long> recordCopies(List<NewRecord> records) {
-        return batches.recordCopies(records);
-    }
-
-    FileBatches batches() {
-        return batches;
-    }
-
-    @Override
-    public Set<Long> releaseFiles(List<FileRequest.Item> files) {
-        return batches.release(files);
-    }
-
     /** Creates a file without a name, for blocks that are to be moved into another file. */
     IoctlFile temporary() throws FsException {
         return IoctlFile.temporary(path, 0600);
@@ -288,50 +254,35 @@ public final class MountedVolume implements Volume {
     }
 
     @Override
-    public int failWaiting(long ino, long offset, long count) throws FsException {
-        return endWaits(ino, offset, count, ALL_OPS, Errno.EIO);
+    int dataWaitErr(long ino, long offset, long count, long ops, int error) throws FsException {
+        return root.dataWaitErr(ino, 0, offset, count, ops, error);
     }
 
     @Override
-    public int refuseWaiting(long ino) throws FsException {
-        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, ALL_OPS, Errno.ENODATA);
+    int bulk(BulkOrder order, MemorySegment request, MemorySegment answer) throws FsException {
+        return root.bulk(order, request, answer);
     }
 
     @Override
-    public int failWaitingWrites(long ino) throws FsException {
-        return endWaits(ino, 0, Long.MAX_VALUE & -BLOCK, ALL_OPS & ~ArchiveFiles.WAIT_READ, Errno.ENOSPC);
+    public List<SeqEntry> changedInodes(SeqEntry first, int limit) throws FsException {
+        return root.walkInodes(ArchiveQueries.INDEX_META_SEQ, first, LAST, limit);
     }
 
     @Override
-    public Map<Long, Long> readTimes() throws FsException {
-        return batches.readTimes();
+    public List<XattrIndexEntry> index(XattrIndexEntry first, XattrIndexEntry last, int limit) throws FsException {
+        return root.xattrIndex(first, last, limit);
     }
 
-    private int endWaits(long ino, long offset, long count, long ops, Errno errno) throws FsException {
-        try {
-            return root.dataWaitErr(ino, 0, offset, count, ops, -errno.number());
-        } catch (FsException e) {
-            if (e.errno() == Errno.ESTALE) {
-                // This mount is not using the inode, so no program waits for it.
-                return 0;
-            }
-            throw e;
+    @Override
+    public List<XattrTotal> totals(long a, long b, long c, int limit) throws FsException {
+        return root.xattrTotals(a, b, c, limit);
+    }
+
+    @Override
+    public List<FileCalls.Entry> entries(long directory, long offset) throws FsException {
+        try (IoctlFile open = openToRead(directory)) {
+            return FileCalls.entries(open, offset);
         }
-    }
-
-    @Override
-    public List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException {
-        return batches.waitingPrograms(inos);
-    }
-
-    @Override
-    public Set<Long> stageAndMark(List<StagedFile> files, List<AttributeChange> marks) {
-        return batches.stage(files, marks);
-    }
-
-    @Override
-    public List<Long> offlineSiblings(long ino, int limit) {
-        return batches.offlineSiblings(ino, limit);
     }
 
     @Override
@@ -340,18 +291,13 @@ public final class MountedVolume implements Volume {
     }
 
     @Override
-    public Space space() throws FsException {
-        VolumeUsage usage = VolumeUsage.of(root);
-        return new Space(usage.totalData() * BLOCK, usage.freeData() * BLOCK);
+    VolumeUsage usage() throws FsException {
+        return VolumeUsage.of(root);
     }
 
     @Override
-    public String name(long ino) {
-        try {
-            return "/" + ShownText.of(NameText.decode(root.inoPath(ino, 0, 0).path()));
-        } catch (FsException e) {
-            return "inode " + Long.toUnsignedString(ino);
-        }
+    byte[] path(long ino) throws FsException {
+        return root.inoPath(ino, 0, 0).path();
     }
 
     @Override
@@ -365,7 +311,7 @@ public final class MountedVolume implements Volume {
             requireFormat();
             hasFormat = true;
         }
-        return new MountedIndexes(this, root);
+        return this;
     }
 
     private void requireFormat() throws FsException {

@@ -1,8 +1,10 @@
 package org.scoutfs.archive.volume;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.bulk.FileStat;
@@ -11,10 +13,14 @@ import org.scoutfs.bulk.SmallFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.Timespec;
 import org.scoutfs.fs.Modes;
+import org.scoutfs.vfs.ArchiveFiles.MappedExtent;
 
 /** An open inode of a volume. Not thread-safe. */
 public interface VolumeFile extends AutoCloseable {
     int BLOCK = 4096;
+
+    /** A length that covers all blocks of a file, including those allocated beyond its end. */
+    long EVERYTHING = Long.MAX_VALUE & -BLOCK;
 
     /**
      * The attributes of a file at one moment. The data version is read first: if a later read finds the same version,
@@ -57,6 +63,9 @@ public interface VolumeFile extends AutoCloseable {
 
     Owner owner() throws FsException;
 
+    /** Returns the size. Unlike {@link #state}, it does not wait for a write that is under way. */
+    long size() throws FsException;
+
     /**
      * Reads at least {@code bytes} bytes into the beginning of a buffer. The buffer needs room for that size rounded up
      * to whole blocks.
@@ -77,7 +86,7 @@ public interface VolumeFile extends AutoCloseable {
 
     /** Rounds a size up to whole blocks, as reads that bypass the cache require. */
     static long wholeBlocks(long bytes) {
-        return Math.min(bytes, Long.MAX_VALUE & -BLOCK) + BLOCK - 1 & -BLOCK;
+        return Math.min(bytes, EVERYTHING) + BLOCK - 1 & -BLOCK;
     }
 
     /**
@@ -89,16 +98,45 @@ public interface VolumeFile extends AutoCloseable {
     /**
      * Returns the first offset at or after {@code offset} that has contents, online or offline; -1 if there is none.
      */
-    long nextData(long offset) throws FsException;
+    default long nextData(long offset) throws FsException {
+        List<Range> first = ranges(offset, size(), extent -> !extent.unwritten(), 1);
+        return first.isEmpty() ? -1 : first.getFirst().from();
+    }
 
     /**
      * Returns the offline ranges within a range, in ascending order. The range consists of whole blocks, or ends with
      * the file. The call is not blocked by an operation that waits for these contents.
      */
-    List<Range> offline(long from, long to) throws FsException;
+    default List<Range> offline(long from, long to) throws FsException {
+        return ranges(from, to, MappedExtent::offline, Integer.MAX_VALUE);
+    }
 
     /** Returns the ranges that have blocks on the data device, within a range as for {@link #offline}. */
-    List<Range> online(long from, long to) throws FsException;
+    default List<Range> online(long from, long to) throws FsException {
+        return ranges(from, to, extent -> !extent.offline(), Integer.MAX_VALUE);
+    }
+
+    /** Returns up to {@code limit} of the extents that touch a range. */
+    List<MappedExtent> extents(long offset, long bytes, int limit) throws FsException;
+
+    private List<Range> ranges(long from, long to, Predicate<MappedExtent> wanted, int enough) throws FsException {
+        int batch = enough == 1 ? 8 : 512;
+        List<Range> found = new ArrayList<>();
+        for (long at = from; at < to && found.size() < enough; ) {
+            List<MappedExtent> extents = extents(at, to - at, batch);
+            for (MappedExtent extent : extents) {
+                long end = extent.logical() + extent.length();
+                if (wanted.test(extent) && end > at) {
+                    found.add(new Range(Math.max(at, extent.logical()), Math.min(to, end)));
+                }
+                at = Math.max(at, end);
+            }
+            if (extents.size() < batch) {
+                break;
+            }
+        }
+        return found;
+    }
 
     /** A range of bytes: {@code from} is included, {@code to} is not. */
     public record Range(long from, long to) {}
@@ -125,7 +163,9 @@ public interface VolumeFile extends AutoCloseable {
      *
      * @throws FsException ESTALE if the file does not have this data version
      */
-    void release(long version) throws FsException;
+    default void release(long version) throws FsException {
+        release(version, new Range(0, EVERYTHING));
+    }
 
     /** Releases only a range of whole blocks, like {@link #release(long)}. */
     void release(long version, Range blocks) throws FsException;

@@ -16,9 +16,9 @@ import org.scoutfs.common.value.LimitedInput;
 import org.scoutfs.libc.NameText;
 
 /**
- * Reads the environment variables that the service {@code scoutfs-archive@} gives its agent, so that root's commands
- * find the agent's credentials. They come from {@code archive.conf} and from {@code archive-INSTANCE.conf}, which
- * overrides it. A file that cannot be read counts as empty, and one that is too long is an error.
+ * Reads the environment variables that the service {@code scoutfs@} gives its agent, so that root's commands find the
+ * agent's credentials. They come from {@code archive.conf} and from {@code archive-INSTANCE.conf}, which overrides it.
+ * A file that cannot be read counts as empty, and one that is too long is an error.
  */
 public final class AgentVariables {
     public static final Path DIRECTORY = Path.of("/etc/scoutfs");

@@ -134,7 +134,6 @@ public final class StoreSet implements AutoCloseable {
                         .toList(),
                 latest.values(),
                 latest.changedSeconds(),
-                latest.wantedStores(),
                 latest.minCopies(),
                 latest.unknown());
         for (ArchiveStore store : stores) {

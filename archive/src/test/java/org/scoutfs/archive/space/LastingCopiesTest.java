@@ -126,7 +126,7 @@ class LastingCopiesTest {
                 .isEqualTo(same);
     }
 
-    /** A key that is typed at the console, or piped into {@code store confirm-key}, comes through a name in /dev. */
+    /** A key that is typed at the console, or piped into {@code store set --key-copy}, comes through a name in /dev. */
     @Test
     void aDeviceIsNotInMemoryAlthoughItsNameIs() {
         assertThat(FailureDomain.of(Path.of("/dev/null"))).isNotEqualTo(FailureDomain.MEMORY);

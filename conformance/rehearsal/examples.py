@@ -21,7 +21,7 @@ TIME = r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d"
 VARYING = {r"\x1b\[[0-9;?]*\w": "", r"\b[0-9a-f]{16}\b": "ID", "host1, host2": "host1", r"the catalog in /mnt/\w+": "the catalog", r"\d+(\.\d+)?": "0",
            r"0 ([KMGT]i)?B\b": "SIZE", r"(0 (object|state))s": r"\1", r"\s+": " "}
 # These commands change nothing, so they are repeated until the agent has caught up.
-LOOKS = re.compile(r"scoutfs (status|archive (status|state|explain|log|deleted|store list))\b")
+LOOKS = re.compile(r"scoutfs (status|archive (state|log|ls))\b")
 LOOK_SECONDS = 180
 
 
@@ -60,7 +60,7 @@ class Manual:
                                   stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=LOOK_SECONDS, check=False)
             found = [plain(line) for line in done.stdout.splitlines()]
             missing = [line for line in lines if not any(other.startswith(plain(line)) for other in found)]
-            if not missing and (not done.returncode or command == "scoutfs status"):
+            if not missing and (not done.returncode or command.startswith("scoutfs status")):
                 return
             if time.monotonic() > deadline:
                 findings.append(f"{page}.md: '{command}' has ended with {done.returncode}, and lacks {missing}:\n{done.stdout}")
@@ -94,13 +94,13 @@ def rehearse(_: argparse.Namespace) -> None:
     shell("""scoutfs mkfs -Q 0,127.0.0.1,42000 meta.img data.img; scoutfs mount -o metadev_path=meta.img,quorum_slot_nr=0 data.img /mnt/archive
         cd /mnt/archive; umask 022; mkdir -p scans projects home/results
         for file in scans/page1.tif projects/report home/results/{a,b}.dat; do seq 100000 > $file; done; sync .""")
-    manual.follow("stores", "store add", "store list", "store set")
+    manual.follow("stores", "store add", "store set")
     shell("scoutfs archive settings -p /mnt/archive --keep-past 90d")
     with open("agent.log", "wb") as log:
         agent = subprocess.Popen([SCOUTFS, "archive", "run", "-p", "/mnt/archive", "--catalog-interval=2s"], stdout=log, stderr=log)
     at = archived_at("/projects/report")
-    manual.follow("stores", "explain")
-    manual.follow("archive", "archive status")
+    manual.follow("stores", "--copies")
+    manual.follow("archive", "scoutfs status")
 
     shell("scoutfs archive release /mnt/archive/home/results/b.dat")
     manual.follow("users", "state results", "stage results")
@@ -111,14 +111,14 @@ def rehearse(_: argparse.Namespace) -> None:
     shell("cd /mnt/archive; cmp home/results/{a,b}.dat; cmp scans/page1.tif found/report")
 
     shell("mount -t tmpfs tmpfs /mnt/cold")
-    manual.follow("replace-a-store", "scoutfs status", "store lose", "store list", "new /mnt/new", "archive status", "verify", "store retire", "far /mnt/far")
+    manual.follow("replace-a-store", "scoutfs status", "store lose", "new /mnt/new", "scoutfs status", "verify", "store retire", "store accept")
     manual.follow("archive", "--repair")
     agent.terminate()
     agent.wait(LOOK_SECONDS)
     shell("scoutfs archive run --once -p /mnt/archive; scoutfs umount /mnt/archive; umount /mnt/cold")
     manual.follow("backup", "restore --store")
     shell("scoutfs mount -o metadev_path=/dev/vg/meta,quorum_slot_nr=0 /dev/vg/data /mnt/archive")
-    manual.follow("replace-a-store", "adopt")
+    manual.follow("replace-a-store", "store accept")
     shell("scoutfs archive stage -p /mnt/archive --all; seq 100000 | cmp - /mnt/archive/found/report; scoutfs umount /mnt/archive")
     if any(manual.blocks.values()):
         raise Finding(f"these examples were not run, so add them to this script: {manual.blocks}")

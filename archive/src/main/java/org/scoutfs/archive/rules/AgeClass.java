@@ -8,7 +8,7 @@ import org.scoutfs.format.IndexMark;
  * come first within each class.
  */
 public final class AgeClass {
-    /** The rule sets no release age, so the agent's option applies. */
+    /** The rule sets no release age, so the volume's setting applies. */
     public static final long DEFAULT = IndexMark.MAX_NUMBER - 3;
 
     /** The file is released only to free space, never because of its age. */

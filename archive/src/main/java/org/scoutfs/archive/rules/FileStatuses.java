@@ -1,7 +1,6 @@
 package org.scoutfs.archive.rules;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.hosts.ArchiveContext;
@@ -21,7 +20,7 @@ public final class FileStatuses {
     public FileStatuses(ArchiveContext context) throws FsException {
         Volume volume = context.volume();
         StoreSet stores = context.stores();
-        this.book = Objects.requireNonNull(RuleBook.of(volume, stores.settings(), context.log()));
+        this.book = RuleBook.of(volume, stores.settings(), context.log());
         this.wanted = stores.wanted(volume);
         this.unusable = stores.unusable();
     }

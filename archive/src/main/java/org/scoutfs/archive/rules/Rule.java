@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param namesOneStore whether the administrator has written exactly one store, and so has chosen a single copy. A rule
  *     that has only one of its stores left does not
  * @param releases whether the files may be released at all
- * @param settleSeconds the settle time, or {@link #UNSET} for the agent's option
- * @param releaseAfterSeconds the release age, {@link #UNSET} for the agent's option, or {@link #NEVER}
+ * @param settleSeconds the settle time, or {@link #UNSET} for the volume's setting
+ * @param releaseAfterSeconds the release age, {@link #UNSET} for the volume's setting, or {@link #NEVER}
  */
 public record Rule(
         String name,
@@ -68,7 +68,7 @@ public record Rule(
     /**
      * Returns the age in seconds at which files are released, or {@link #NEVER}.
      *
-     * @param option the agent's release age; negative if it has none
+     * @param option the volume's release age; negative if it has none
      */
     public long releaseAfter(long option) {
         return releaseAfterSeconds != UNSET ? releaseAfterSeconds : option < 0 ? NEVER : option;

@@ -10,13 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.scoutfs.archive.catalog.InodeSet;
-import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
-import org.scoutfs.format.IndexMark;
 
 /**
  * Counts what new rules would do to the regular files of a volume. It reads the index of changed contents, keeps one
@@ -56,7 +54,7 @@ public final class RulesPreview {
     private final Map<Effect, Tally> byEffect = new EnumMap<>(Effect.class);
     private long unknown;
 
-    /** @param stores the ids of the volume's stores, as far as the caller knows them */
+    /** @param stores the ids of the volume's active stores */
     public RulesPreview(Volume volume, VolumeIndexes indexes, Rules before, Rules after, Set<Long> stores)
             throws FsException {
         this.volume = volume;
@@ -118,10 +116,10 @@ public final class RulesPreview {
             return effects;
         }
         effects.add(Effect.OTHER_RULE);
-        if (hasMoreStores(old, next, file)) {
+        if (hasMoreStores(old, next)) {
             effects.add(next.archives() ? Effect.LOSES_STORE : Effect.NOT_ARCHIVED);
         }
-        if (hasMoreStores(next, old, file)) {
+        if (hasMoreStores(next, old)) {
             effects.add(Effect.GAINS_STORE);
         }
         if (next.releases() && !old.releases()) {
@@ -140,18 +138,11 @@ public final class RulesPreview {
     }
 
     /** Returns whether the first rule sends a file to a store that the other rule does not. */
-    private boolean hasMoreStores(Rule one, Rule other, FileFacts file) {
+    private boolean hasMoreStores(Rule one, Rule other) {
         Set<Long> named = other.stores();
-        if (named == null || one.stores() != null) {
-            return named != null && !named.containsAll(Objects.requireNonNull(one.stores()));
-        }
-        // Rule "one" sends the file to all stores. The caller may not know them all, so the file's records and marks
-        // are checked for further ones.
-        return named.isEmpty()
-                || !named.containsAll(stores)
-                || ArchiveRecord.copies(file).stream().anyMatch(copy -> !named.contains(copy.store()))
-                || file.marks(IndexMark.Kind.EXCLUDED).stream()
-                        .anyMatch(mark -> named.stream().noneMatch(store -> Exclusion.isOf(mark, store)));
+        return named != null
+                && (one.archives() && !other.archives()
+                        || !named.containsAll(Objects.requireNonNullElse(one.stores(), stores)));
     }
 
     /**

@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.BadArgumentException;
+import org.scoutfs.archive.tape.Barcodes;
 import org.scoutfs.archive.tape.JobClient;
 import org.scoutfs.archive.tape.JobKinds;
 import org.scoutfs.archive.tape.JobReport;
 import org.scoutfs.archive.tape.JobSite;
 import org.scoutfs.archive.tape.Libraries;
 import org.scoutfs.archive.tape.TapeAccess;
+import org.scoutfs.archive.tape.TapeProgress;
+import org.scoutfs.common.command.EmptyWords;
 import org.scoutfs.common.progress.LiveLine;
 import org.scoutfs.common.system.Signals;
 import org.scoutfs.error.Errno;
@@ -22,6 +25,8 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
 /** Runs a tape job for a command. It prints the job's output and progress, and cancels the job on SIGINT or SIGTERM. */
 public final class JobTerminal implements JobClient.Listener {
@@ -41,6 +46,45 @@ public final class JobTerminal implements JobClient.Listener {
         this.out = command.getOut();
         this.err = command.getErr();
         this.live = new LiveLine(err, terminal);
+    }
+
+    /** Checks that an argument has the form of a barcode. */
+    public static final class Barcode implements ITypeConverter<String> {
+        @Override
+        public String convert(String word) {
+            String problem = Barcodes.problem(EmptyWords.given(word));
+            if (!problem.isEmpty()) {
+                throw new TypeConversionException(problem);
+            }
+            return word;
+        }
+    }
+
+    /**
+     * Runs a job in the one tape store that the options select. It ends when the status shows what the job has found.
+     */
+    public void run(ArchiveTarget target, String kind, List<String> arguments)
+            throws FsException, IOException, InterruptedException {
+        try (Host host = Host.system();
+                ArchiveStore store = target.openTape(host)) {
+            try {
+                run(host, List.of(store), null, kind, arguments);
+            } catch (FsException e) {
+                // A job that has reported damage fails, and has made a cartridge suspect.
+                if (e.errno() == Errno.EIO) {
+                    awaitAlerts(store, kind, host);
+                }
+                throw e;
+            }
+            awaitAlerts(store, kind, host);
+        }
+    }
+
+    private static void awaitAlerts(ArchiveStore store, String kind, Host host)
+            throws IOException, InterruptedException {
+        if (JobKinds.CHANGING_ALERTS.contains(kind)) {
+            TapeProgress.awaitReport(store, host.clock());
+        }
     }
 
     /**

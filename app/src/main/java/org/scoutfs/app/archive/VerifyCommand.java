@@ -13,12 +13,12 @@ import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StoreSet;
+import org.scoutfs.archive.tape.CartridgeCheck;
 import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.LackingCopies;
 import org.scoutfs.archive.upkeep.ProtectionCheck;
 import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.common.command.HelpLayout;
-import org.scoutfs.common.output.Output;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -40,16 +40,21 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "With --budget, a run searches for missing objects, and then continues reading where the last run stopped."
-                + " A round is one pass over all copies, which may take many runs. The agents make such a run each"
-                + " day, with --repair and the budgets of 'scoutfs archive settings'. Copies on tape are only compared"
-                + " with the indexes: 'scoutfs tape verify' reads them.",
+                    + " A round is one pass over all copies, which may take many runs. The agents make such a run each"
+                    + " day, with --repair and the budgets of 'scoutfs archive settings'.",
+            "",
+            "Copies on tape are only compared with the indexes, unless you ask for cartridges. The agent with the"
+                    + " drives reads those; if none runs, run the command on that host. A damaged cartridge becomes"
+                    + " suspect, and its damaged files are named. One that reads without errors is no longer suspect."
+                    + " Indexes and records that the store lacks are recreated, and a retired cartridge is taken back."
+                    + " Ctrl-C stops the work.",
             "",
             "Examples:",
             "  scoutfs archive verify -p /mnt/volume /mnt/volume/a/file",
             "  scoutfs archive verify -p /mnt/volume --all",
             "  scoutfs archive verify -p /mnt/volume --all --repair",
             "  scoutfs archive verify -p /mnt/volume --budget 100G",
-            "  scoutfs archive verify -p /mnt/volume --report"
+            "  scoutfs archive verify -p /mnt/volume --cartridges --older-than 1y"
         })
 public final class VerifyCommand extends FilesCommand {
     @Option(
@@ -91,13 +96,38 @@ public final class VerifyCommand extends FilesCommand {
     private boolean restoreCold;
 
     @Option(
-            names = "--report",
-            description = "Verify nothing; show the progress of verification, or when the copies of the named files"
-                    + " were last read.")
-    private boolean report;
+            names = "--cartridge",
+            paramLabel = "BARCODE",
+            split = ",",
+            converter = JobTerminal.Barcode.class,
+            description = "Read these cartridges of a tape store whole, and compare them with its indexes.")
+    private List<String> barcodes = List.of();
 
-    @Option(names = "--json", description = "With --report, print one JSON object per line.")
-    private boolean json;
+    @Option(names = "--cartridges", description = "Read all cartridges that hold tar files in the same way.")
+    private boolean allCartridges;
+
+    @Option(
+            names = "--older-than",
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            description = "With --cartridges, read only those that were not verified within this time, or never.")
+    private @Nullable Long olderThan;
+
+    @Override
+    public Integer call() throws FsException, IOException, InterruptedException {
+        require(allCartridges || olderThan == null, "--older-than needs --cartridges");
+        if (!allCartridges && barcodes.isEmpty()) {
+            return super.call();
+        }
+        checkOptions();
+        require(!allCartridges || barcodes.isEmpty(), "give either --cartridge or --cartridges");
+        require(
+                !isForAll() && !repair && !hasFiles(),
+                "cartridges are verified by themselves: leave out --all, --budget, --repair and file names");
+        List<String> due = List.of(CartridgeCheck.OLDER_THAN, Long.toString(olderThan == null ? 0 : olderThan));
+        new JobTerminal(commandLine()).run(target(), CartridgeCheck.KIND, allCartridges ? due : barcodes);
+        return 0;
+    }
 
     @Override
     void checkOptions() {
@@ -109,15 +139,11 @@ public final class VerifyCommand extends FilesCommand {
         require(
                 every == null || maxAge == null || maxAge == 0 || every < maxAge,
                 "--every must be less than --max-age");
-        require(report || !json, "--json needs --report");
-        require(
-                !report || budget == null && !repair && !all,
-                "--report verifies nothing: leave out --all, --budget and --repair");
     }
 
     @Override
     boolean isForAll() {
-        return all || budget != null || (report && !hasFiles());
+        return all || budget != null;
     }
 
     @Override
@@ -134,10 +160,7 @@ public final class VerifyCommand extends FilesCommand {
     @Override
     boolean run(ArchiveContext context) throws FsException, IOException, InterruptedException {
         boolean complete = context.stores().missing().isEmpty();
-        if (report) {
-            report(context);
-            return complete;
-        }
+
         for (ArchiveStore store : isForAll() ? context.stores().all() : List.<ArchiveStore>of()) {
             ProtectionCheck.repeat(context.volume(), store, context.nowSeconds(), context.log());
         }
@@ -147,27 +170,6 @@ public final class VerifyCommand extends FilesCommand {
                     .plain(StorageKinds.withoutOptions(store.place()) + ": not verified: " + Reason.of(store.why()));
         }
         return sound && complete;
-    }
-
-    private void report(ArchiveContext context) throws FsException, IOException, InterruptedException {
-        List<VerifyReport> reports = new ArrayList<>();
-        for (ArchiveStore store : context.stores().all()) {
-            reports.add(new VerifyReport(context.volume(), store, json));
-        }
-        Output out = Output.of(commandLine().getOut(), json);
-        try {
-            for (VerifyReport one : hasFiles() ? List.<VerifyReport>of() : reports) {
-                out.decoration(one == reports.getFirst() ? "" : "\n");
-                out.row(one.ofStore(context.clock()));
-            }
-            forEachFile((file, ino) -> {
-                for (VerifyReport one : reports) {
-                    out.row(one.ofFile(file, ino));
-                }
-            });
-        } finally {
-            out.end();
-        }
     }
 
     private boolean verify(ArchiveContext context) throws FsException, IOException, InterruptedException {
@@ -215,7 +217,7 @@ public final class VerifyCommand extends FilesCommand {
         if (lacking > 0) {
             log.problem(Counted.of(lacking, "file lacks", "files lack")
                     + " copies: wait for the agent, or run 'scoutfs archive run --once'. 'scoutfs archive"
-                    + " explain FILE' says what a file waits for");
+                    + " state --explain FILE' says what a file waits for");
         }
         // Any user can give a wrong sum, and that must not make the check of a whole volume fail.
         return lacking == 0

@@ -1,23 +1,16 @@
 package org.scoutfs.app.tape;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.Barcodes;
 import org.scoutfs.archive.tape.CartridgeRecord;
 import org.scoutfs.archive.tape.CartridgeRecords;
 import org.scoutfs.archive.tape.DeadCopies;
-import org.scoutfs.archive.tape.TapeCopy;
 import org.scoutfs.archive.tape.TapeData;
 import org.scoutfs.archive.tape.TapeStores;
-import org.scoutfs.archive.volume.Volume;
-import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.common.output.Output;
 import org.scoutfs.common.output.Row;
@@ -32,8 +25,8 @@ import org.scoutfs.tape.cartridge.SourceFile;
 import org.scoutfs.tape.cartridge.TarFile;
 
 /**
- * Builds the output of {@code scoutfs tape files} and {@code where}. It reads only the warm places, and closes the
- * stores afterwards.
+ * Builds the output of {@code scoutfs tape status BARCODE}. It reads only the warm places, and closes the stores
+ * afterwards.
  */
 final class CopyRows {
     private CopyRows() {}
@@ -84,9 +77,11 @@ final class CopyRows {
         if (!complete) {
             throw new FsException(
                     Errno.EIO,
-                    "the store lacks indexes of " + cartridge.barcode() + ", so it may have more files; 'scoutfs tape "
-                            + (cartridge.is(CartridgeRecord.State.UNSEEN) ? "rebuild" : "verify")
-                            + "' reads them");
+                    "the store lacks indexes of " + cartridge.barcode() + ", so it may have more files; "
+                            + (cartridge.is(CartridgeRecord.State.UNSEEN)
+                                    ? "'scoutfs tape rebuild'"
+                                    : TapeStores.verifyCommand(store, cartridge.barcode()))
+                            + " reads them");
         }
     }
 
@@ -111,39 +106,5 @@ final class CopyRows {
                 .unsigned("from", member.from())
                 .unsigned("to", member.to())
                 .flag("needed", needed);
-    }
-
-    static void cartridges(List<ArchiveStore> stores, Volume volume, List<Path> files, Output out)
-            throws FsException, IOException {
-        try {
-            for (Path file : files) {
-                String path = NameText.of(file);
-                if (!Files.isRegularFile(file)
-                        || !Files.getAttribute(file, "unix:dev")
-                                .equals(Files.getAttribute(files.getFirst(), "unix:dev"))) {
-                    throw new FsException(
-                            Errno.EINVAL, "'" + ShownText.of(path) + "' is not a regular file of this volume");
-                }
-                List<String> barcodes = new ArrayList<>();
-                List<String> texts = new ArrayList<>();
-                long ino = (long) Files.getAttribute(file, "unix:ino");
-                try (VolumeFile open = volume.open(ino, Volume.Access.READ)) {
-                    for (ArchiveStore store : stores) {
-                        ArchiveRecord record = ArchiveRecord.of(ino, open, store);
-                        if (record != null && record.covers(open.state())) {
-                            TapeCopy copy = TapeCopy.of(store, record.location());
-                            barcodes.addAll(copy.barcodes());
-                            texts.add(copy.text());
-                        }
-                    }
-                }
-                out.row(NamedValues.shownAs(ShownText.of(path) + ": "
-                                + (texts.isEmpty() ? "not on tape" : String.join("; ", texts)) + "\n")
-                        .text("path", path)
-                        .texts("barcodes", barcodes));
-            }
-        } finally {
-            stores.forEach(ArchiveStore::close);
-        }
     }
 }

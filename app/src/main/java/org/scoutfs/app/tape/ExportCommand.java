@@ -1,7 +1,10 @@
 package org.scoutfs.app.tape;
 
+import java.io.IOException;
 import java.util.List;
+import org.scoutfs.app.archive.JobTerminal;
 import org.scoutfs.archive.tape.LibraryJobs;
+import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,16 +19,15 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  scoutfs tape export --store /srv/warm A00017L9"})
 final class ExportCommand extends JobCommand {
-    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge in the library.")
+    @Parameters(
+            paramLabel = "BARCODE",
+            converter = JobTerminal.Barcode.class,
+            arity = "1..*",
+            description = "A cartridge in the library.")
     private List<String> barcodes = List.of();
 
     @Override
-    String kind() {
-        return LibraryJobs.EXPORT;
-    }
-
-    @Override
-    List<String> arguments() {
-        return barcodes(barcodes);
+    public Integer call() throws FsException, IOException, InterruptedException {
+        return run(LibraryJobs.EXPORT, barcodes);
     }
 }

@@ -1,7 +1,9 @@
 package org.scoutfs.app.tape;
 
+import java.io.IOException;
 import java.util.List;
 import org.scoutfs.archive.tape.LibraryJobs;
+import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 
 /** {@code scoutfs tape import}. */
@@ -11,13 +13,9 @@ import picocli.CommandLine.Command;
         },
         footer = {"", "Example:", "  scoutfs tape import --store /srv/warm"})
 final class ImportCommand extends JobCommand {
-    @Override
-    String kind() {
-        return LibraryJobs.IMPORT;
-    }
 
     @Override
-    List<String> arguments() {
-        return List.of();
+    public Integer call() throws FsException, IOException, InterruptedException {
+        return run(LibraryJobs.IMPORT, List.of());
     }
 }

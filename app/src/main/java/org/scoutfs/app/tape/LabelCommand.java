@@ -1,10 +1,13 @@
 package org.scoutfs.app.tape;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.archive.JobTerminal;
 import org.scoutfs.app.archive.RebuildOptions;
 import org.scoutfs.archive.tape.LabelJob;
+import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,7 +24,10 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  scoutfs tape label --store /srv/warm --blank 10"})
 final class LabelCommand extends JobCommand {
-    @Parameters(paramLabel = "BARCODE", description = "A cartridge in the library.")
+    @Parameters(
+            paramLabel = "BARCODE",
+            converter = JobTerminal.Barcode.class,
+            description = "A cartridge in the library.")
     private List<String> barcodes = List.of();
 
     @Option(names = "--blank", paramLabel = "N", description = "Label the next N cartridges that turn out to be blank.")
@@ -51,12 +57,7 @@ final class LabelCommand extends JobCommand {
     private boolean discard;
 
     @Override
-    String kind() {
-        return LabelJob.KIND;
-    }
-
-    @Override
-    List<String> arguments() {
+    public Integer call() throws FsException, IOException, InterruptedException {
         if (barcodes.isEmpty() == (blank == null)) {
             throw mistake("name either barcodes or --blank");
         }
@@ -69,13 +70,13 @@ final class LabelCommand extends JobCommand {
         if (discard && !force) {
             throw mistake(LabelJob.DISCARD + " needs --force");
         }
-        if (force) {
-            return Stream.concat(
-                            Stream.of(LabelJob.FORCE + (ofStore.isEmpty() ? "" : "=" + ofStore)),
-                            Stream.concat(
-                                    Stream.ofNullable(discard ? LabelJob.DISCARD : null), barcodes(barcodes).stream()))
-                    .toList();
+        List<String> arguments = new ArrayList<>(blank == null ? barcodes : List.of(LabelJob.BLANK, blank.toString()));
+        if (discard) {
+            arguments.addFirst(LabelJob.DISCARD);
         }
-        return blank == null ? barcodes(barcodes) : List.of(LabelJob.BLANK, blank.toString());
+        if (force) {
+            arguments.addFirst(LabelJob.FORCE + (ofStore.isEmpty() ? "" : "=" + ofStore));
+        }
+        return run(LabelJob.KIND, arguments);
     }
 }

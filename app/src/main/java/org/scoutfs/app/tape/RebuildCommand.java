@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.archive.RebuildOptions;
 import org.scoutfs.app.archive.StoreOptions;
+import org.scoutfs.archive.backend.s3.S3Options;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
@@ -34,6 +35,9 @@ final class RebuildCommand extends CommandWithHelp implements Callable<Integer> 
     private StoreOptions stores = new StoreOptions();
 
     @Mixin
+    private S3Options buckets = new S3Options();
+
+    @Mixin
     private RebuildOptions options = new RebuildOptions();
 
     @Option(
@@ -51,6 +55,7 @@ final class RebuildCommand extends CommandWithHelp implements Callable<Integer> 
 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
+        stores.use(buckets);
         try (Host host = Host.system()) {
             options.rebuild(commandLine(), stores, device, all, host);
         }

@@ -1,9 +1,12 @@
 package org.scoutfs.app.tape;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.scoutfs.app.archive.JobTerminal;
 import org.scoutfs.archive.tape.Barcodes;
 import org.scoutfs.archive.tape.Repack;
+import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,7 +31,11 @@ import picocli.CommandLine.Parameters;
             "  scoutfs tape repack --store /srv/warm --to '*L9' --retire A00001L8"
         })
 final class RepackCommand extends JobCommand {
-    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge to empty and then erase or retire.")
+    @Parameters(
+            paramLabel = "BARCODE",
+            converter = JobTerminal.Barcode.class,
+            arity = "1..*",
+            description = "A cartridge to empty and then erase or retire.")
     private List<String> barcodes = List.of();
 
     @Option(
@@ -41,16 +48,11 @@ final class RepackCommand extends JobCommand {
     @Option(
             names = "--retire",
             description = "Do not erase the emptied cartridges. The store deletes its records and indexes of them,"
-                    + " until 'verify' or 'rebuild' takes them back.")
+                    + " until 'archive verify' or 'rebuild' takes them back.")
     private boolean retire;
 
     @Override
-    String kind() {
-        return Repack.KIND;
-    }
-
-    @Override
-    List<String> arguments() {
+    public Integer call() throws FsException, IOException, InterruptedException {
         List<String> arguments = new ArrayList<>();
         for (String pattern : to) {
             if (!Barcodes.problem(pattern.replace('*', 'A')).isEmpty()) {
@@ -61,12 +63,7 @@ final class RepackCommand extends JobCommand {
         if (retire) {
             arguments.add(Repack.RETIRE);
         }
-        arguments.addAll(0, barcodes(barcodes));
-        return arguments;
-    }
-
-    @Override
-    boolean changesAlerts() {
-        return true;
+        arguments.addAll(0, barcodes);
+        return run(Repack.KIND, arguments);
     }
 }

@@ -1,7 +1,9 @@
 package org.scoutfs.app.tape;
 
+import java.io.IOException;
 import java.util.List;
 import org.scoutfs.archive.tape.JobKinds;
+import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 
 /** {@code scoutfs tape write}. */
@@ -15,13 +17,9 @@ import picocli.CommandLine.Command;
         },
         footer = {"", "Example:", "  scoutfs tape write --store /srv/warm"})
 final class WriteCommand extends JobCommand {
-    @Override
-    String kind() {
-        return JobKinds.WRITE;
-    }
 
     @Override
-    List<String> arguments() {
-        return List.of();
+    public Integer call() throws FsException, IOException, InterruptedException {
+        return run(JobKinds.WRITE, List.of());
     }
 }

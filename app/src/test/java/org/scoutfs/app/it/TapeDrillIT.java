@@ -62,7 +62,7 @@ class TapeDrillIT {
             makeTree(Files.createDirectory(mount.resolve("tree")));
             listing = Programs.shell(SECONDS, LISTING.formatted(mount));
             drives.succeed(SECONDS, "run", "--once");
-            scoutfs("tape", "verify", "--store", first, "--all");
+            scoutfs("archive", "verify", "--store", first, "--cartridges");
             drives.archiveAndReleaseAll(SECONDS);
 
             Programs.Result alone = drives.run(SECONDS, "stage", "--store", second, mount + "/tree/d/small");

@@ -219,9 +219,18 @@ public class TapeStoreStatusTest {
 
     @Test
     void verifyAndRepackRefuseMistakesAtOnce() {
-        for (String call :
-                List.of("verify", "verify --all A1", "verify -a --older-than 1d", "repack --to a/* A1", "lose a/b")) {
-            String[] words = ("tape " + call + " -s " + place).split(" ", -1);
+        for (String call : List.of(
+                "archive verify --cartridges --cartridge A1",
+                "archive verify --cartridges --all",
+                "archive verify --older-than 1d",
+                "archive verify --cartridge a/b",
+                "tape repack --to a/* A1",
+                "tape set --state lost a/b",
+                "tape set --state gone A1",
+                "tape set A1",
+                "tape set --state open",
+                "tape set --drain D1 A1")) {
+            String[] words = (call + " -s " + place).split(" ", -1);
             assertThat(InProcess.run(words).exitCode()).as(call).isEqualTo(64);
         }
     }

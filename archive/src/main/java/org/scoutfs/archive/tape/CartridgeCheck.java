@@ -15,12 +15,13 @@ import org.scoutfs.libc.ShownText;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
- * The job of {@code scoutfs tape verify}: reads whole cartridges, one in each drive, and updates the store's control
- * data to match them. Its arguments are barcodes, or {@link #ALL}, or {@link #OLDER_THAN} and a number of seconds.
+ * The job of {@code scoutfs archive verify --cartridge}: reads whole cartridges, one in each drive, and updates the
+ * store's control data to match them. Its arguments are barcodes, or {@link #OLDER_THAN} and a number of seconds, of
+ * which 0 selects all.
  */
 public final class CartridgeCheck {
     public static final String KIND = "verify";
-    public static final String ALL = "--all";
+
     public static final String OLDER_THAN = "--older-than";
 
     private final JobContext job;
@@ -36,11 +37,9 @@ public final class CartridgeCheck {
     public static void run(JobContext job) throws FsException, IOException {
         CartridgeCheck check = new CartridgeCheck(job);
         List<String> arguments = job.arguments();
-        List<String> barcodes = arguments.equals(List.of(ALL))
-                ? check.due(0)
-                : arguments.size() == 2 && arguments.getFirst().equals(OLDER_THAN)
-                        ? check.due(Long.parseLong(arguments.getLast()))
-                        : Barcodes.resolve(job, arguments);
+        List<String> barcodes = arguments.size() == 2 && arguments.getFirst().equals(OLDER_THAN)
+                ? check.due(Long.parseLong(arguments.getLast()))
+                : Barcodes.resolve(job, arguments);
         if (barcodes.isEmpty()) {
             job.print("no cartridge is due");
         }
@@ -128,7 +127,7 @@ public final class CartridgeCheck {
             job.print(barcode + UnseenCartridge.TAKEN_BACK);
         } else if (data.cartridges().get(barcode) == null) {
             data.cartridges().put(CartridgeRecord.of(label).with(State.UNSEEN).with(State.FULL));
-            job.print(barcode + ": its record is made anew; it is not written until 'scoutfs tape open'");
+            job.print(barcode + ": its record is made anew; it is not written until 'scoutfs tape set --state open'");
         }
         return UnseenCartridge.recordOf(data, label);
     }

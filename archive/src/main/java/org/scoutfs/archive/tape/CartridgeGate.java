@@ -65,8 +65,8 @@ final class CartridgeGate {
             job.throwIfStopped();
             TarFile tarFile = data.tarFile(label, number);
             if (tarFile == null) {
-                throw new IOException(
-                        "the store lacks the index of tape file " + number + ": run 'scoutfs tape verify'");
+                throw new IOException("the store lacks the index of tape file " + number
+                        + ": run 'scoutfs archive verify --cartridge'");
             }
             Set<Long> offsets = wanted(tarFile);
             if (!offsets.isEmpty()) {

@@ -147,16 +147,17 @@ public record CartridgeRecord(
     public String obstacles() {
         List<String> steps = new ArrayList<>();
         if (is(State.LOST)) {
-            steps.add("it was given up as lost; if it is back, run 'scoutfs tape lose --undo'");
+            steps.add("it was given up as lost; if it is back, run 'scoutfs tape set --state found'");
         }
         if (is(State.DISABLED)) {
-            steps.add("it is disabled until 'scoutfs tape open' or 'close'");
+            steps.add("it is disabled until 'scoutfs tape set --state open' or 'closed'");
         }
         if (is(State.UNSEEN)) {
-            steps.add("its contents are not known until 'scoutfs tape rebuild' or 'verify' has read it");
+            steps.add("its contents are not known until 'scoutfs tape rebuild' or 'archive verify --cartridge' has read"
+                    + " it");
         }
         if (is(State.SUSPECT)) {
-            steps.add("it is suspect until 'scoutfs tape verify' has read it");
+            steps.add("it is suspect until 'scoutfs archive verify --cartridge' has read it");
         }
         return String.join("; ", steps);
     }

@@ -100,8 +100,8 @@ public final class CartridgeRecords {
         changing.lock();
         try {
             if (!known.containsKey(record.barcode()) && isRetired(record.label())) {
-                throw new IOException(
-                        "the cartridge " + record.barcode() + " was retired; 'scoutfs tape verify' takes it back");
+                throw new IOException("the cartridge " + record.barcode()
+                        + " was retired; 'scoutfs archive verify --cartridge' takes it back");
             }
             storage.put(PREFIX + record.barcode(), record.encode());
             known.put(record.barcode(), record);

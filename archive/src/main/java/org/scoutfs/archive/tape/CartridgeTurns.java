@@ -105,7 +105,8 @@ public final class CartridgeTurns implements AutoCloseable {
         if (!loadsDisabled && record != null && record.is(CartridgeRecord.State.DISABLED)) {
             throw new AbsentException(
                     label.barcode(),
-                    "cartridge " + label.barcode() + " is disabled; 'scoutfs tape close' lets it be read again");
+                    "cartridge " + label.barcode()
+                            + " is disabled; 'scoutfs tape set --state closed' lets it be read again");
         }
     }
 

@@ -35,7 +35,7 @@ public final class CartridgeUse {
             job.library().retryStuck();
             CartridgeRecord now = Cartridges.record(job, barcode);
             if (wanted == State.DISABLED) {
-                job.print(barcode + " is disabled: it is not loaded until 'scoutfs tape open' or 'close'");
+                job.print(barcode + " is disabled: it is not loaded until 'scoutfs tape set --state open' or 'closed'");
             } else if (now.is(State.OPEN)) {
                 job.print(barcode + " is open: it is written until it is full");
             } else if (now.state() == State.FULL) {

@@ -37,11 +37,12 @@ final class Cartridges {
         CartridgeRecord record = TapeStores.data(job.store()).cartridges().get(barcode);
         if (record == null && TapeStores.data(job.store()).cartridges().wasRetired(barcode)) {
             throw new BadArgumentException("it was retired; put it into the library, and "
-                    + TapeStores.command("verify", job.store().location(), barcode) + " takes it back");
+                    + TapeStores.verifyCommand(job.store(), barcode) + " takes it back");
         }
         if (record == null) {
             throw new BadArgumentException("the store has no sound record of the cartridge " + barcode
-                    + "; if the cartridge belongs to this store, 'scoutfs tape verify' recreates the record");
+                    + "; if the cartridge belongs to this store, 'scoutfs archive verify --cartridge'"
+                    + " recreates the record");
         }
         return record;
     }

@@ -197,7 +197,9 @@ public final class Fetcher {
             }
             if (pieces.isEmpty()) {
                 finishOrder(
-                        origin, "the store lacks the index of the tar file that holds it: see 'scoutfs tape verify'");
+                        origin,
+                        "the store lacks the index of the tar file that holds it: see 'scoutfs archive verify"
+                                + " --cartridge'");
             } else if (missing.isEmpty()) {
                 finishOrder(origin, "");
             } else if (bytes(missing) > roomBytes && bytes(pieces) > limitBytes) {

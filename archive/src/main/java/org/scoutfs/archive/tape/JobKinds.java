@@ -2,6 +2,7 @@ package org.scoutfs.archive.tape;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 
 /** The kinds of job that commands can request from the process that has the tape drives. */
 public final class JobKinds {
@@ -25,7 +26,12 @@ public final class JobKinds {
             Map.entry(Losses.UNDO, Losses::undo),
             Map.entry(LibraryJobs.IMPORT, LibraryJobs::importCartridges),
             Map.entry(LibraryJobs.EXPORT, LibraryJobs::export),
-            Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain));
+            Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain),
+            Map.entry(LibraryJobs.UNDRAIN, LibraryJobs::undrain));
+
+    /** The kinds that change which cartridges are lost or suspect. */
+    public static final Set<String> CHANGING_ALERTS =
+            Set.of(CartridgeCheck.KIND, Repack.KIND, Losses.LOSE, Losses.UNDO);
 
     private JobKinds() {}
 }

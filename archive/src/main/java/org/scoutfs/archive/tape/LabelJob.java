@@ -238,7 +238,7 @@ public final class LabelJob {
                 : "it may never have been read, and may have files that no catalog lists";
         if (!job.arguments().contains(DISCARD)) {
             throw new UnfitException("it was retired, but " + loss + ". "
-                    + TapeStores.command("verify", job.store().location(), barcode)
+                    + TapeStores.verifyCommand(job.store(), barcode)
                     + " takes it back, and 'repack' then frees it. To lose its files for good, add " + DISCARD);
         }
         job.print(barcode + " is given up, although " + loss);
@@ -256,8 +256,8 @@ public final class LabelJob {
                 ? !record.isEmpty() || !record.is(State.LOST) && !library.hasRobot()
                 : (force != null && Barcodes.knows(job.store(), barcode)) || Barcodes.hasIndexes(job, barcode)) {
             throw new UnfitException(
-                    "this cartridge has no valid label, but the store has one with that barcode: take another"
-                            + " barcode, or give the former cartridge up with 'scoutfs tape lose' and 'repack'");
+                    "this cartridge has no valid label, but the store has one with that barcode: take another barcode,"
+                            + " or give the former cartridge up with 'scoutfs tape set --state lost' and 'repack'");
         }
         int blockBytes = job.libraries().settings(job.store()).blockBytes();
         Label label = Label.create(job.host(), data.store(), barcode, blockBytes);
@@ -285,17 +285,19 @@ public final class LabelJob {
         if (record != null && record.label().equals(label)) {
             if (record.is(State.LOST)) {
                 throw new UnfitException(
-                        "it was given up as lost, and is not blank: take another, or run 'scoutfs tape lose --undo'");
+                        "it was given up as lost, and is not blank: take another, or run 'scoutfs tape set --state"
+                                + " found'");
             }
             return " is labelled already";
         }
         if (!cartridge.isEmpty()) {
             throw new UnfitException(
-                    "it has tar files of this store, which lacks their record: 'scoutfs tape verify'" + " reads them");
+                    "it has tar files of this store, which lacks their record: 'scoutfs archive verify --cartridge'"
+                            + " reads them");
         }
         if (record != null ? !record.isEmpty() : Barcodes.hasIndexes(job, barcode)) {
             throw new UnfitException("the store has tar files on another cartridge with that barcode; if that is gone,"
-                    + " give it up with 'scoutfs tape lose' and 'repack'");
+                    + " give it up with 'scoutfs tape set --state lost' and 'repack'");
         }
         data.cartridges().put(CartridgeRecord.of(label));
         return " had its label, and is now recorded";

@@ -14,12 +14,12 @@ import org.scoutfs.tape.library.Library;
 import org.scoutfs.tape.library.LibraryState;
 import org.scoutfs.tape.library.LibraryState.DriveState;
 
-/** The jobs of {@code scoutfs tape import}, {@code export} and {@code drain}. */
+/** The jobs of {@code scoutfs tape import}, {@code export} and {@code set --drain}. */
 public final class LibraryJobs {
     public static final String IMPORT = "import";
     public static final String EXPORT = "export";
     public static final String DRAIN = "drain";
-    public static final String UNDO = "--undo";
+    public static final String UNDRAIN = "undrain";
 
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -67,21 +67,9 @@ public final class LibraryJobs {
         return new BadArgumentException(unknown ? Barcodes.UNKNOWN : "it is not in the library");
     }
 
-    /**
-     * Drains a drive, or returns it to service. The job's argument is the drive's serial number, optionally after
-     * {@link #UNDO}.
-     */
-    public static void drain(JobContext job) throws IOException, InterruptedException {
-        List<String> arguments = job.arguments();
-        boolean undo = arguments.size() == 2 && arguments.getFirst().equals(UNDO);
-        if (arguments.size() != 1 && !undo) {
-            throw new IllegalArgumentException("the request names no drive");
-        }
-        if (undo) {
-            undrain(job, arguments.getLast());
-            return;
-        }
-        String serial = drive(job, arguments.getLast()).serial();
+    /** Drains the drive whose serial number is the job's argument. */
+    static void drain(JobContext job) throws IOException, InterruptedException {
+        String serial = drive(job, job.arguments().getFirst()).serial();
         job.libraries().setDrained(job.store(), serial, true);
         job.progress("waiting until the drive is empty");
         for (DriveState drive = drive(job, serial); !isEmpty(drive); drive = drive(job, serial)) {
@@ -103,7 +91,8 @@ public final class LibraryJobs {
         return drive.use() == LibraryState.Use.DRAINED && drive.cartridge().isEmpty();
     }
 
-    private static void undrain(JobContext job, String typed) throws IOException {
+    static void undrain(JobContext job) throws IOException {
+        String typed = job.arguments().getFirst();
         Set<String> drained = job.libraries().settings(job.store()).drained();
         // The settings are searched first, because a drive that was replaced is no longer in the library.
         String known =

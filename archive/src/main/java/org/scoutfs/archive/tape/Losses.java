@@ -26,7 +26,7 @@ public final class Losses {
                 + TapeStores.command("repack", job.store().location(), barcode)
                 + (before.is(State.UNSEEN)
                         ? " names the files that need the cartridge. It cannot copy them, because the cartridge was"
-                                + " never read. If the cartridge turns up, run 'scoutfs tape lose --undo'"
+                                + " never read. If the cartridge turns up, run 'scoutfs tape set --state found'"
                         : " recreates its copies from the volume and the other stores"));
     }
 
@@ -41,7 +41,8 @@ public final class Losses {
         } else if (before.is(State.DISABLED)) {
             job.print(barcode + " is no longer lost, but " + before.found().obstacles());
         } else {
-            job.print(barcode + " can be read again, and is suspect until 'scoutfs tape verify' has read it");
+            job.print(barcode
+                    + " can be read again, and is suspect until 'scoutfs archive verify --cartridge' has read it");
         }
     }
 }

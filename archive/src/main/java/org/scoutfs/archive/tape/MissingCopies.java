@@ -64,8 +64,8 @@ final class MissingCopies {
             job.problem(cartridge.barcode() + ": " + Counted.of(count, "file")
                     + " may need it, and cannot be copied without its indexes. "
                     + (cartridge.is(State.LOST)
-                            ? "If it turns up, run 'scoutfs tape lose --undo' and 'verify'. "
-                            : "'scoutfs tape verify' reads those that are sound. ")
+                            ? "If it turns up, run 'scoutfs tape set --state found' and 'archive verify --cartridge'. "
+                            : "'scoutfs archive verify --cartridge' reads those that are sound. ")
                     + "To give it up, remove the files that cannot be read, and repeat this once 'scoutfs archive"
                     + " prune' has dropped the states that name them");
         }

@@ -92,7 +92,8 @@ public final class NewCopiesReader {
         int last = data.lastFileNumber(record);
         try (CartridgeTurns turns = new CartridgeTurns(data, libraries.of(store), label, clock, stop)) {
             for (int number = record.readFiles() + 1; number <= last; number++) {
-                // No file is released onto a tar file without an index, and only 'tape verify' makes one anew.
+                // No file is released onto a tar file without an index, and only 'archive verify --cartridge' makes one
+                // anew.
                 TarFile tarFile = data.tarFile(label, number);
                 if (tarFile != null) {
                     read(turns, tarFile, buffer);

@@ -389,7 +389,7 @@ public final class Rebuild {
                                     + (inUse ? "" : ", best before the restore: they may have a newer state")
                             : ". Their files can be read while they are in the library; run 'scoutfs tape rebuild'"
                                     + " beside the agent to read them whole")
-                    + "; 'scoutfs tape lose' gives up one that is destroyed");
+                    + "; 'scoutfs tape set --state lost' gives up one that is destroyed");
         }
         List<String> needed = place.recent.stream().filter(unseen::contains).toList();
         if (!inUse && !scope.last().isEmpty() && !needed.isEmpty()) {

@@ -155,7 +155,7 @@ public final class Repack {
                                 copy -> data.pieces(copy.origin()).isEmpty())
                         > 0) {
             throw new IOException("it was retired, but files or kept states need it; put it into the library, and "
-                    + TapeStores.command("verify", store.location(), barcode) + " takes it back");
+                    + TapeStores.verifyCommand(store, barcode) + " takes it back");
         }
     }
 
@@ -260,17 +260,19 @@ public final class Repack {
             job.problem(label.barcode() + ": " + Counted.of(names.count(), "file")
                     + " left; what was copied no longer depends on it. "
                     + (job.staging() == null
-                            ? "Repeat this while the agent runs, because it can read the volume and the other stores"
-                            : "Repeat this when another copy can be read. A retired cartridge may still have one, and"
-                                    + " 'scoutfs tape verify' takes it back. A file that is replaced or removed is no"
-                                    + " longer needed once 'scoutfs archive prune' has dropped its copy"));
+                            ? "Repeat this while the agent runs, because it can read the volume and the other"
+                                    + " stores"
+                            : "Repeat this when another copy can be read. A retired cartridge may still have"
+                                    + " one, and 'scoutfs archive verify --cartridge' takes it back. A file that"
+                                    + " is replaced or removed is no longer needed once 'scoutfs archive prune'"
+                                    + " has dropped its copy"));
         }
         // Any other cartridge may never give its indexes back, so MissingCopies answers for it.
         boolean lacksIndex = source.isTrusted() && !members.filesWithoutIndex().isEmpty();
         if (lacksIndex) {
             job.problem(label.barcode() + ": the store lacks the index of tape file "
                     + members.filesWithoutIndex().getFirst()
-                    + ", which 'scoutfs tape verify' reads from the cartridge");
+                    + ", which 'scoutfs archive verify --cartridge' reads from the cartridge");
         }
         return names.count() == 0 && !lacksIndex;
     }

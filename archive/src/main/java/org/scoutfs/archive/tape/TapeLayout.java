@@ -134,8 +134,9 @@ public final class TapeLayout implements Layout {
         if (pieces.isEmpty()) {
             requireAllSeen(place);
             throw new DamagedObjectException("object " + where(place)
-                    + " is missing: the cartridge that has it now is lost (see 'scoutfs tape status'), or"
-                    + " the store lacks its index, which 'scoutfs tape verify' reads from the cartridge");
+                    + " is missing: the cartridge that has it now is lost (see 'scoutfs tape status'), or the"
+                    + " store lacks its index, which 'scoutfs archive verify --cartridge' reads from the"
+                    + " cartridge");
         }
         TapeObject object =
                 new TapeObject(pieces.stream().map(TapePiece::member).toList());

@@ -183,7 +183,8 @@ public final class TapeRecalls {
     private String obstacle(Tape tape) throws IOException {
         String ofLibrary = libraries.of(tape.store()).obstacle(tape.barcode());
         if (isDisabled(tape)) {
-            return "its cartridge " + tape.barcode() + " is disabled: 'scoutfs tape close' lets it be read again";
+            return "its cartridge " + tape.barcode()
+                    + " is disabled: 'scoutfs tape set --state closed' lets it be read again";
         }
         return !ofLibrary.isEmpty() || failing.isPaused(tape)
                 ? "the cartridge " + tape.barcode() + " cannot be read now"

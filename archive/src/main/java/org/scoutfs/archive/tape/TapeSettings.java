@@ -60,7 +60,8 @@ public record TapeSettings(
         } catch (NoSuchFileException | IllegalArgumentException e) {
             throw new IOException(
                     Storages.where(storage.location(), NAME)
-                            + " is missing or damaged: run 'scoutfs tape attach' on the host" + " that has the drives",
+                            + " is missing or damaged: run 'scoutfs archive store set NAME --tape DEVICE' on the host"
+                            + " that has the drives",
                     e);
         }
     }

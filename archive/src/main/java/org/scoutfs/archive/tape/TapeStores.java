@@ -48,4 +48,10 @@ public final class TapeStores {
         }
         throw new IllegalArgumentException(store.location() + " is not a tape store");
     }
+
+    /** Returns the command that reads a cartridge of a store, in quotes. */
+    public static String verifyCommand(ArchiveStore store, String barcode) {
+        return "'scoutfs archive verify --store " + ShownText.asArgument(store.location()) + " --cartridge " + barcode
+                + "'";
+    }
 }

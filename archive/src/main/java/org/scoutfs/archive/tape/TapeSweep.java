@@ -127,7 +127,7 @@ final class TapeSweep implements AutoCloseable {
         if (tarFile == null) {
             store.checkPresent();
             job.problem(Storages.where(store.location(), index.name())
-                    + " is damaged, and the copies that this index lists are kept: 'scoutfs tape verify "
+                    + " is damaged, and the copies that this index lists are kept: 'scoutfs archive verify --cartridge "
                     + address.barcode() + "' reads it from the cartridge");
             neededBytes.merge(address.barcode(), cartridge.bytes(), Math::max);
             return;

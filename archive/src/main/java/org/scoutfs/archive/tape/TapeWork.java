@@ -153,7 +153,8 @@ public final class TapeWork implements Devices {
                         + libraries.hostName();
                 if (once && own.isEmpty()) {
                     throw new FsException(
-                            Errno.EINVAL, where + ": run this there; 'scoutfs tape attach' moves a store");
+                            Errno.EINVAL,
+                            where + ": run this there; 'scoutfs archive store set NAME --tape DEVICE' moves a store");
                 }
                 log.info(where
                         + (own.isEmpty()

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.UnreadMedium;
 
-/** Finds the cartridges that {@code scoutfs tape verify} has not read for a long time. */
+/** Finds the cartridges that {@code scoutfs archive verify --cartridge} has not read for a long time. */
 public final class UnreadCartridges {
     private UnreadCartridges() {}
 

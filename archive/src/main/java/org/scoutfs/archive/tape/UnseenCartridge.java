@@ -14,7 +14,7 @@ import org.scoutfs.tape.cartridge.Label;
 public final class UnseenCartridge {
     /** Follows the barcode in the line about a retired cartridge that is read again. */
     public static final String TAKEN_BACK =
-            " was retired, and is taken back; it is not written until 'scoutfs tape open'";
+            " was retired, and is taken back; it is not written until 'scoutfs tape set --state open'";
 
     private UnseenCartridge() {}
 

@@ -25,7 +25,7 @@ import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.tape.sim.SimulatedDrive;
 import org.scoutfs.tape.sim.Timing;
 
-/** {@code scoutfs tape verify}, and {@code archive verify} on and beside tape. */
+/** {@code scoutfs archive verify --cartridge}, and {@code archive verify} on and beside tape. */
 @Tag("slow")
 class CartridgeCheckTest {
     @TempDir

@@ -174,7 +174,7 @@ class CartridgeJobsTest {
             assertThat(bench.command("verify", "Z9", "SHELF")).contains("SHELF is absent; insert it", "\nfailed: ");
             assertThat(bench.command("lose", "B1"))
                     .contains("refused: cannot give up B1: it belongs to the store other");
-            assertThat(bench.command("verify", "--all")).isEqualTo("no cartridge is due");
+            assertThat(bench.command("verify", "--older-than", "0")).isEqualTo("no cartridge is due");
             assertThat(bench.command("export", "A1", "B1"))
                     .isEqualTo("A1 is in a mail slot; it is not a cartridge of this store\n"
                             + "B1 is in a mail slot; it belongs to the store other");
@@ -198,8 +198,8 @@ class CartridgeJobsTest {
             JobBench.Program agent = bench.agent();
             assertThat(bench.command("label", "A2")).isEqualTo("A2 is labelled");
             assertThat(used.count(SimulatedDrive.WRITE)).isEqualTo(writes);
-            assertThat(bench.command("drain", "--undo", used.serial())).endsWith("is no longer drained");
-            assertThat(bench.command("drain", "--undo", used.serial())).endsWith("was not drained");
+            assertThat(bench.command("undrain", used.serial())).endsWith("is no longer drained");
+            assertThat(bench.command("undrain", used.serial())).endsWith("was not drained");
             assertThat(agent.site.libraries().of(agent.stores.getFirst()).drives())
                     .isEqualTo(2);
             assertThat(TapeStores.data(bench.store()).settings().drained()).isEmpty();

@@ -241,7 +241,7 @@ class TapeStoreTest {
             Files.delete(settings);
             mounts.incrementAndGet();
             site.await("the mount is back", () -> site.lines.toString().contains("is back"));
-            site.await("it says what to do", () -> site.lines.toString().contains("scoutfs tape attach"));
+            site.await("it says what to do", () -> site.lines.toString().contains("store set NAME --tape"));
             Files.write(settings, saved);
             site.assertRight(List.of(ino));
         });

@@ -94,7 +94,7 @@ class UnreadCartridgeTest {
             site.library.insert(site.cartridges.get(barcode));
             assertThat(fails("label", "--force", barcode)).contains("lose --undo");
             assertThat(succeeds("rebuild", "--all")).contains(barcode + " was not read", "lose --undo");
-            assertThat(succeeds(Losses.UNDO, barcode)).contains("tape verify");
+            assertThat(succeeds(Losses.UNDO, barcode)).contains("verify --cartridge");
             fails("repack", barcode);
             succeeds("verify", barcode);
             assertThat(countedCopies()).isOne();

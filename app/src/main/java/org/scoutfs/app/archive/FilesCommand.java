@@ -61,7 +61,7 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
     }
 
     @Override
-    public final Integer call() throws FsException, IOException, InterruptedException {
+    public Integer call() throws FsException, IOException, InterruptedException {
         return target.stores().isEmpty() ? runWithoutStore(commandLine().getCommandSpec(), files) : runWithStores();
     }
 
@@ -94,6 +94,10 @@ abstract class FilesCommand extends CommandWithHelp implements Callable<Integer>
 
     /** Rejects options that cannot be combined. It is called before any store is opened. */
     void checkOptions() {}
+
+    final ArchiveTarget target() {
+        return target;
+    }
 
     final boolean hasFiles() {
         return !files.isEmpty();

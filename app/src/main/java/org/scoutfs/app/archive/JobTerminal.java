@@ -17,7 +17,6 @@ import org.scoutfs.archive.tape.JobSite;
 import org.scoutfs.archive.tape.Libraries;
 import org.scoutfs.archive.tape.TapeAccess;
 import org.scoutfs.archive.tape.TapeProgress;
-import org.scoutfs.common.command.EmptyWords;
 import org.scoutfs.common.progress.LiveLine;
 import org.scoutfs.common.system.Signals;
 import org.scoutfs.error.Errno;
@@ -25,8 +24,6 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import picocli.CommandLine;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /** Runs a tape job for a command. It prints the job's output and progress, and cancels the job on SIGINT or SIGTERM. */
 public final class JobTerminal implements JobClient.Listener {
@@ -48,16 +45,14 @@ public final class JobTerminal implements JobClient.Listener {
         this.live = new LiveLine(err, terminal);
     }
 
-    /** Checks that an argument has the form of a barcode. */
-    public static final class Barcode implements ITypeConverter<String> {
-        @Override
-        public String convert(String word) {
-            String problem = Barcodes.problem(EmptyWords.given(word));
-            if (!problem.isEmpty()) {
-                throw new TypeConversionException(problem);
+    /** Returns the barcodes that a user has typed, and throws if one has another form. */
+    public static List<String> barcodes(CommandLine command, List<String> typed) {
+        for (String barcode : typed) {
+            if (!Barcodes.problem(barcode).isEmpty()) {
+                throw new CommandLine.ParameterException(command, Barcodes.problem(barcode));
             }
-            return word;
         }
+        return typed;
     }
 
     /**

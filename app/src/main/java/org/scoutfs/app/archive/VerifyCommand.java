@@ -99,7 +99,6 @@ public final class VerifyCommand extends FilesCommand {
             names = "--cartridge",
             paramLabel = "BARCODE",
             split = ",",
-            converter = JobTerminal.Barcode.class,
             description = "Read these cartridges of a tape store whole, and compare them with its indexes.")
     private List<String> barcodes = List.of();
 
@@ -125,7 +124,11 @@ public final class VerifyCommand extends FilesCommand {
                 !isForAll() && !repair && !hasFiles(),
                 "cartridges are verified by themselves: leave out --all, --budget, --repair and file names");
         List<String> due = List.of(CartridgeCheck.OLDER_THAN, Long.toString(olderThan == null ? 0 : olderThan));
-        new JobTerminal(commandLine()).run(target(), CartridgeCheck.KIND, allCartridges ? due : barcodes);
+        new JobTerminal(commandLine())
+                .run(
+                        target(),
+                        CartridgeCheck.KIND,
+                        allCartridges ? due : JobTerminal.barcodes(commandLine(), barcodes));
         return 0;
     }
 

@@ -37,7 +37,7 @@ final class TapeSteps {
         run("archive", "store", "add", "-p", volume, "tape", warm, "--tape");
         run("tape", "label", "-p", volume, "--blank", "4");
         run("archive", "run", "-p", volume, "--once");
-        run("archive", "state", report);
+        run("archive", "state", "--copies", report);
 
         String last;
         try (ArchiveStore store =

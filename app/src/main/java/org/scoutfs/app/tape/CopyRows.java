@@ -10,6 +10,7 @@ import org.scoutfs.archive.tape.CartridgeRecord;
 import org.scoutfs.archive.tape.CartridgeRecords;
 import org.scoutfs.archive.tape.DeadCopies;
 import org.scoutfs.archive.tape.TapeData;
+import org.scoutfs.archive.tape.TapePiece;
 import org.scoutfs.archive.tape.TapeStores;
 import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.common.output.Output;
@@ -19,10 +20,8 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
-import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.SourceFile;
-import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * Builds the output of {@code scoutfs tape status BARCODE}. It reads only the warm places, and closes the stores
@@ -61,18 +60,17 @@ final class CopyRows {
         DeadCopies notes = TapeStores.deadCopies(store);
         boolean complete = !cartridge.is(CartridgeRecord.State.UNSEEN);
         for (int number = 1, last = data.lastFileNumber(cartridge); number <= last; number++) {
-            TarFile tarFile = data.tarFile(cartridge.label(), number);
-            if (tarFile == null) {
+            List<TapePiece> members = data.members(cartridge.label(), number);
+            if (members == null) {
                 complete = false;
                 continue;
             }
-            Set<Long> dead = notes.of(
-                    Address.of(cartridge.label(), tarFile.location(), 0).tarFileName());
-            for (Member member : tarFile.members()) {
-                if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid()) {
-                    out.row(row(cartridge.barcode(), number, member, !dead.contains(member.offset())));
-                }
-            }
+            Set<Long> dead =
+                    notes.of(TapeData.address(cartridge.label(), number).tarFileName());
+            members.stream()
+                    .filter(TapePiece::isOfFile)
+                    .forEach(piece ->
+                            out.row(row(piece, !dead.contains(piece.address().offset()))));
         }
         if (!complete) {
             throw new FsException(
@@ -85,7 +83,10 @@ final class CopyRows {
         }
     }
 
-    private static Row row(String barcode, int tapeFile, Member member, boolean needed) {
+    private static Row row(TapePiece on, boolean needed) {
+        String barcode = on.address().barcode();
+        int tapeFile = on.address().fileNumber();
+        Member member = on.member();
         SourceFile file = member.file();
         String path = "/" + NameText.decode(file.path().bytes());
         String piece = member.piece() == 0 && member.isLastPiece() ? "" : " (piece " + (member.piece() + 1) + ")";

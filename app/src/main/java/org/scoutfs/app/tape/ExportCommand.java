@@ -19,15 +19,11 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  scoutfs tape export --store /srv/warm A00017L9"})
 final class ExportCommand extends JobCommand {
-    @Parameters(
-            paramLabel = "BARCODE",
-            converter = JobTerminal.Barcode.class,
-            arity = "1..*",
-            description = "A cartridge in the library.")
+    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge in the library.")
     private List<String> barcodes = List.of();
 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
-        return run(LibraryJobs.EXPORT, barcodes);
+        return run(LibraryJobs.EXPORT, JobTerminal.barcodes(commandLine(), barcodes));
     }
 }

@@ -24,10 +24,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  scoutfs tape label --store /srv/warm --blank 10"})
 final class LabelCommand extends JobCommand {
-    @Parameters(
-            paramLabel = "BARCODE",
-            converter = JobTerminal.Barcode.class,
-            description = "A cartridge in the library.")
+    @Parameters(paramLabel = "BARCODE", description = "A cartridge in the library.")
     private List<String> barcodes = List.of();
 
     @Option(names = "--blank", paramLabel = "N", description = "Label the next N cartridges that turn out to be blank.")
@@ -70,7 +67,10 @@ final class LabelCommand extends JobCommand {
         if (discard && !force) {
             throw mistake(LabelJob.DISCARD + " needs --force");
         }
-        List<String> arguments = new ArrayList<>(blank == null ? barcodes : List.of(LabelJob.BLANK, blank.toString()));
+        List<String> arguments = new ArrayList<>(
+                blank == null
+                        ? JobTerminal.barcodes(commandLine(), barcodes)
+                        : List.of(LabelJob.BLANK, blank.toString()));
         if (discard) {
             arguments.addFirst(LabelJob.DISCARD);
         }

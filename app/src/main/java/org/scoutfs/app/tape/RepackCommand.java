@@ -31,11 +31,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs tape repack --store /srv/warm --to '*L9' --retire A00001L8"
         })
 final class RepackCommand extends JobCommand {
-    @Parameters(
-            paramLabel = "BARCODE",
-            converter = JobTerminal.Barcode.class,
-            arity = "1..*",
-            description = "A cartridge to empty and then erase or retire.")
+    @Parameters(paramLabel = "BARCODE", arity = "1..*", description = "A cartridge to empty and then erase or retire.")
     private List<String> barcodes = List.of();
 
     @Option(
@@ -63,7 +59,7 @@ final class RepackCommand extends JobCommand {
         if (retire) {
             arguments.add(Repack.RETIRE);
         }
-        arguments.addAll(0, barcodes);
+        arguments.addAll(0, JobTerminal.barcodes(commandLine(), barcodes));
         return run(Repack.KIND, arguments);
     }
 }

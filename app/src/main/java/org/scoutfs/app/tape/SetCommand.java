@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.archive.JobTerminal;
 import org.scoutfs.archive.tape.CartridgeUse;
 import org.scoutfs.archive.tape.LibraryJobs;
-import org.scoutfs.archive.tape.Losses;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,10 +38,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs tape set -p /mnt/volume --drain 10WT012345"
         })
 final class SetCommand extends JobCommand {
-    @Parameters(
-            paramLabel = "BARCODE",
-            converter = JobTerminal.Barcode.class,
-            description = "A cartridge of the store.")
+    @Parameters(paramLabel = "BARCODE", description = "A cartridge of the store.")
     private List<String> barcodes = List.of();
 
     @Option(names = "--state", paramLabel = "STATE", description = "One of open, closed, disabled, lost and found.")
@@ -74,10 +70,10 @@ final class SetCommand extends JobCommand {
                     case "open" -> CartridgeUse.OPEN;
                     case "closed" -> CartridgeUse.CLOSE;
                     case "disabled" -> CartridgeUse.DISABLE;
-                    case "lost" -> Losses.LOSE;
-                    case "found" -> Losses.UNDO;
+                    case "lost" -> CartridgeUse.LOSE;
+                    case "found" -> CartridgeUse.FIND;
                     default -> throw mistake("--state expects open, closed, disabled, lost or found");
                 },
-                barcodes);
+                JobTerminal.barcodes(commandLine(), barcodes));
     }
 }

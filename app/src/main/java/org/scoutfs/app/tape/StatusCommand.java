@@ -38,10 +38,7 @@ import picocli.CommandLine.Parameters;
             "  scoutfs tape status --json"
         })
 final class StatusCommand extends ListingCommand {
-    @Parameters(
-            paramLabel = "BARCODE",
-            converter = JobTerminal.Barcode.class,
-            description = "A cartridge whose files are listed.")
+    @Parameters(paramLabel = "BARCODE", description = "A cartridge whose files are listed.")
     private List<String> barcodes = List.of();
 
     @Option(
@@ -55,7 +52,7 @@ final class StatusCommand extends ListingCommand {
 
     @Override
     protected void list(Output out) throws FsException, IOException {
-        if (stores.isEmpty() && barcodes.isEmpty()) {
+        if (JobTerminal.barcodes(commandLine(), barcodes).isEmpty() && stores.isEmpty()) {
             StatusRows.list(devices, out);
             return;
         }

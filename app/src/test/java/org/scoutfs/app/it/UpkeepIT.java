@@ -195,7 +195,6 @@ class UpkeepIT {
                 settings.stores(),
                 settings.values(),
                 settings.changedSeconds(),
-                settings.wantedStores(),
                 settings.minCopies(),
                 new ArchiveSettings.Unknown(lines, Map.of()));
     }

@@ -23,11 +23,14 @@ import org.scoutfs.archive.backend.DirectoryStorage;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
+import org.scoutfs.archive.tape.Attachment;
 import org.scoutfs.archive.tape.CartridgeRecord;
 import org.scoutfs.archive.tape.LibraryReport;
+import org.scoutfs.archive.tape.TapeAccess;
 import org.scoutfs.archive.tape.TapeProgress;
 import org.scoutfs.archive.tape.TapeSettings;
 import org.scoutfs.archive.tape.TapeStores;
+import org.scoutfs.host.Host;
 import org.scoutfs.host.WallTime;
 import org.scoutfs.tape.cartridge.Label;
 
@@ -240,9 +243,11 @@ public class TapeStoreStatusTest {
         InProcess.Result label = InProcess.run("tape", "label", "-s", place.toString(), "a b");
         assertThat(label.exitCode()).isEqualTo(64);
         assertThat(label.err()).contains("'a b' is not a barcode");
-        assertThat(InProcess.run("tape", "attach", "-s", place.toString(), "--batch", "1G", "--wait", "2h")
-                        .out())
-                .contains("on far", "restart it");
+        try (Host host = Host.system()) {
+            assertThat(String.join(
+                            "\n", new Attachment(null, 1L << 30, 7200L).attach(store, TapeAccess.ofHost(), host)))
+                    .contains("on far", "restart it");
+        }
         assertThat(TapeStores.data(store).settings())
                 .isEqualTo(new TapeSettings("far", "changer-1").withBatches(1 << 30, 7200));
     }

@@ -28,7 +28,7 @@ public final class Barcodes {
      */
     public static List<String> resolve(JobContext job, List<String> typed) throws IOException {
         Set<String> known = new TreeSet<>();
-        TapeStores.data(job.store()).cartridges().all().forEach(record -> known.add(record.barcode()));
+        job.data().cartridges().all().forEach(record -> known.add(record.barcode()));
         try {
             known.addAll(job.library().barcodes());
         } catch (IOException e) {
@@ -78,7 +78,7 @@ public final class Barcodes {
     static boolean isForeign(JobContext job, String barcode) throws IOException {
         return !knows(job.store(), barcode)
                 && !hasIndexes(job, barcode)
-                && !TapeStores.data(job.store()).cartridges().wasRetired(barcode);
+                && !job.data().cartridges().wasRetired(barcode);
     }
 
     /**

@@ -1,7 +1,6 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.archive.backend.DamagedObjectException;
@@ -43,7 +42,7 @@ public final class CartridgeCheck {
         if (barcodes.isEmpty()) {
             job.print("no cartridge is due");
         }
-        Cartridges.forEach(job, job.drives(), barcodes, "verify", check::verify);
+        job.forEach(job.drives(), barcodes, "verify", check::verify);
         Staging staging = job.staging();
         if (staging != null && job.problems() > 0) {
             // A cartridge also holds copies of files that have since been removed or changed. Their damage notes are
@@ -77,15 +76,15 @@ public final class CartridgeCheck {
         if (before == null || before.is(State.UNSEEN)) {
             before = recordFromLabel(barcode);
         }
-        try (CartridgeTurns turns = Cartridges.turns(job, before.label())) {
-            before = Cartridges.adoptLaterLabel(job, turns, true) ? Cartridges.record(job, barcode) : before;
+        try (CartridgeTurns turns = job.turns(before.label())) {
+            before = UnseenCartridge.adoptLaterLabel(job, turns, true) ? job.record(barcode) : before;
         }
         Label label = before.label();
         long began = job.host().clock().wallTime().seconds();
-        try (CartridgeTurns turns = Cartridges.turns(job, label)) {
+        try (CartridgeTurns turns = job.turns(label)) {
             turns.mount();
-            int expected = data.lastFileNumber(Cartridges.record(job, label));
-            CartridgeScan scan = Cartridges.scan(job, turns, label.location(), job::problem);
+            int expected = data.lastFileNumber(data.cartridges().require(label));
+            CartridgeScan scan = new CartridgeScan(turns, label.location(), job::problem, job::progress);
             scan.run();
             if (scan.end() <= expected && !scan.hasProblems()) {
                 scan.damaged(
@@ -133,14 +132,14 @@ public final class CartridgeCheck {
     }
 
     private long nameDamagedFiles(CartridgeTurns turns, CartridgeScan scan) throws IOException {
-        MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
+
         FileNames names = new FileNames(job);
         NeededMembers members = new NeededMembers(job, turns.label(), _ -> true);
         members.forEach(number -> !scan.isSound(number), (piece, copy) -> {
             try {
                 // A piece that a repack has copied is not checked, because damage here does not affect its file.
                 if (copy == null) {
-                    turns.check(piece, buffer);
+                    turns.check(piece);
                 }
             } catch (DamagedObjectException e) {
                 names.add(piece, "is damaged");

@@ -38,6 +38,22 @@ public final class CartridgeRecords {
         return record != null ? record : load(barcode);
     }
 
+    /** Returns the current record of a label, and throws if the cartridge was relabelled or retired. */
+    CartridgeRecord require(Label label) throws IOException {
+        CartridgeRecord record = find(label);
+        if (record == null) {
+            throw new IOException("the cartridge " + label.barcode() + " was relabelled or retired meanwhile");
+        }
+        return record;
+    }
+
+    /** Returns the record of a label, or null if the cartridge has none or one for another label. */
+    @Nullable
+    CartridgeRecord find(Label label) throws IOException {
+        CartridgeRecord record = get(label.barcode());
+        return record != null && record.label().equals(label) ? record : null;
+    }
+
     private @Nullable CartridgeRecord load(String barcode) throws IOException {
         changing.lock();
         try {

@@ -75,7 +75,7 @@ public final class CartridgeScan {
             }
             Mount mount = turns.mount();
             int first = next;
-            CartridgeRecord _ = record();
+            CartridgeRecord _ = data.cartridges().require(label);
             try {
                 scan(mount);
                 return;
@@ -103,14 +103,6 @@ public final class CartridgeScan {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-    }
-
-    private CartridgeRecord record() throws IOException {
-        CartridgeRecord record = data.cartridges().get(label.barcode());
-        if (record == null || !record.label().equals(label)) {
-            throw new IOException("the cartridge " + label.barcode() + " was relabelled or retired while it was read");
-        }
-        return record;
     }
 
     private Cartridge open(Mount mount) throws IOException {
@@ -155,7 +147,7 @@ public final class CartridgeScan {
     }
 
     private void compareWithStore(TapeFile file) throws IOException {
-        CartridgeRecord record = record();
+        CartridgeRecord record = data.cartridges().require(label);
         TarFile found = file.tarFile();
         TarFile known = data.tarFile(label, file.number());
         boolean behind = file.number() > record.last().fileNumber();

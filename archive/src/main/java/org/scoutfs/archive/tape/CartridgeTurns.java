@@ -3,6 +3,7 @@ package org.scoutfs.archive.tape;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public final class CartridgeTurns implements AutoCloseable {
     private final BooleanSupplier stop;
     private @Nullable Turn turn;
     private boolean loadsDisabled;
+    private MemorySegment buffer = MemorySegment.NULL;
 
     private record Turn(Mount mount, CartridgeReader reader, long sinceNanos) {}
 
@@ -115,18 +117,12 @@ public final class CartridgeTurns implements AutoCloseable {
         void with(CartridgeReader reader) throws IOException;
     }
 
-    /**
-     * Reads like {@link CartridgeReader#read(TapePiece, Member.Part, MemorySegment)}, and tries another drive after a
-     * read error.
-     */
-    public void read(TapePiece piece, Member.Part part, MemorySegment to) throws IOException {
-        inAnyDrive(reader -> reader.read(piece, part, to));
-    }
-
     void readIndex(Address tarFile) throws IOException {
+        giveWay();
         inAnyDrive(reader -> reader.readIndex(tarFile));
     }
 
+    /** Tries another drive after a read error. */
     private void inAnyDrive(Reading reading) throws IOException {
         for (int drives = 1; ; drives++) {
             try {
@@ -186,18 +182,37 @@ public final class CartridgeTurns implements AutoCloseable {
     /**
      * Reads a member and verifies its checksums. If the turn is over, first lets other work use the drive.
      *
-     * @param buffer must have room for one part
      * @throws DamagedObjectException if the member on the cartridge is damaged
      */
-    public void check(TapePiece piece, MemorySegment buffer) throws IOException {
-        if (stop.getAsBoolean()) {
+    void check(TapePiece piece) throws IOException {
+        read(piece, _ -> {});
+    }
+
+    /** Receives the bytes of one part, which are valid during the call. */
+    @FunctionalInterface
+    interface Sink {
+        void write(ByteBuffer part) throws IOException;
+    }
+
+    /** Reads all parts of a member like {@link #check}. */
+    void read(TapePiece piece, Sink sink) throws IOException {
+        giveWay();
+        Member member = piece.member();
+        for (Member.Part part : member.parts()) {
+            if (buffer.byteSize() < member.bytesOf(part)) {
+                buffer = MemorySegment.ofArray(new byte[member.partBytes()]);
+            }
+            inAnyDrive(reader -> reader.read(piece, part, buffer));
+            sink.write(buffer.asSlice(0, member.bytesOf(part)).asByteBuffer());
+        }
+    }
+
+    private void giveWay() throws InterruptedIOException {
+        if (isStopped()) {
             throw new InterruptedIOException("it was stopped");
         }
         if (isOver()) {
             close();
-        }
-        for (Member.Part part : piece.member().parts()) {
-            read(piece, part, buffer);
         }
     }
 

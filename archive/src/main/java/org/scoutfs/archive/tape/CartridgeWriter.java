@@ -311,8 +311,8 @@ public final class CartridgeWriter implements AutoCloseable {
     }
 
     private boolean isOpen(Label label) throws IOException {
-        CartridgeRecord record = data.cartridges().get(label.barcode());
-        return record != null && record.label().equals(label) && record.state() == State.OPEN;
+        CartridgeRecord record = data.cartridges().find(label);
+        return record != null && record.is(State.OPEN);
     }
 
     private CartridgeRecord current(Label label) throws IOException {

@@ -11,14 +11,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.StateObjects;
 import org.scoutfs.error.FsException;
+import org.scoutfs.error.Reason;
+import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
+import org.scoutfs.tape.library.AbsentException;
+import org.scoutfs.tape.library.Library;
 
 /**
  * Restores the newest readable states of the catalog from the cartridges into a warm place that no agent has used yet.
@@ -31,15 +37,20 @@ final class CatalogRecovery {
     private static final int MAX_COPIES = 1000;
 
     private final ObjectStorage storage;
-    private final long storeId;
-    private final CatalogMembers members;
+    private final TapeData data;
+    private final Library library;
+    private final PieceSaver saver;
     private final Catalog catalog;
     private final Rebuild.Watch watch;
 
-    CatalogRecovery(ObjectStorage storage, long storeId, CatalogMembers members, Rebuild.Watch watch) {
-        this.storage = storage;
-        this.storeId = storeId;
-        this.members = members;
+    CatalogRecovery(WarmPlace place, Library library, HostClock clock, Rebuild.Watch watch) {
+        this.storage = place.storage;
+        this.data = place.data;
+        this.library = library;
+        this.saver = new PieceSaver(
+                data,
+                storage,
+                label -> new CartridgeTurns(data, library, label, clock, watch::isStopped).evenIfDisabled(true));
         this.catalog = new Catalog(storage);
         this.watch = watch;
     }
@@ -70,7 +81,7 @@ final class CatalogRecovery {
      */
     private @Nullable String fetchCopies(String below) throws IOException {
         TreeMap<String, Map<Address, String>> newest = new TreeMap<>();
-        members.forEachPresent((origin, name) -> {
+        forEachPresent((origin, name) -> {
             String directory = CopyFile.directoryOf(name);
             if (directory != null && directory.compareTo(below) < 0) {
                 newest.computeIfAbsent(directory, _ -> new HashMap<>()).put(origin, CatalogCopy.FOLDER + name);
@@ -81,7 +92,7 @@ final class CatalogRecovery {
         });
         TreeMap<Address, String> objects = new TreeMap<>();
         newest.values().forEach(objects::putAll);
-        members.fetch(objects);
+        fetch(objects);
         return newest.isEmpty() ? null : newest.firstKey();
     }
 
@@ -89,7 +100,7 @@ final class CatalogRecovery {
     private List<CatalogCopy> lineOfCopies() throws IOException {
         List<CatalogCopy> line = new ArrayList<>();
         for (String directory : CatalogCopy.directories(storage)) {
-            CatalogCopy copy = CatalogCopy.read(storage, directory, storeId);
+            CatalogCopy copy = CatalogCopy.read(storage, directory, data.storeId());
             if (copy != null && (line.isEmpty() || line.getLast().state().follows(copy.state()))) {
                 line.add(copy);
             }
@@ -113,13 +124,13 @@ final class CatalogRecovery {
             state.segments().keySet().forEach(segment -> named.put(CopyFile.ofSegment(segment), segment));
         }
         SortedMap<Address, String> objects = new TreeMap<>();
-        members.forEachPresent((origin, name) -> {
+        forEachPresent((origin, name) -> {
             String segment = named.get(name);
             if (segment != null) {
                 objects.put(origin, segment);
             }
         });
-        members.fetch(objects);
+        fetch(objects);
     }
 
     /**
@@ -151,5 +162,45 @@ final class CatalogRecovery {
             present.add(segment);
         }
         return true;
+    }
+
+    /** Visits the origin and the name of each file of the catalog on the cartridges that are in the library. */
+    private void forEachPresent(BiConsumer<Address, String> visitor) throws IOException {
+        Set<String> present = library.barcodes();
+        for (CartridgeRecord record : data.cartridges().all()) {
+            for (int number = 1;
+                    present.contains(record.barcode())
+                            && number <= record.last().fileNumber();
+                    number++) {
+                watch.throwIfStopped();
+                data.knownMembers(record.label(), number).stream()
+                        .filter(piece -> !piece.isOfFile() && piece.member().piece() == 0)
+                        .forEach(piece -> visitor.accept(
+                                piece.origin(), piece.member().file().path().latin1()));
+            }
+        }
+    }
+
+    /**
+     * Copies files from tape to the named objects, in the order of writing. Skips existing objects, and damaged files.
+     */
+    private void fetch(SortedMap<Address, String> objects) throws IOException {
+        try (saver) {
+            int done = 0;
+            for (Map.Entry<Address, String> object : objects.entrySet()) {
+                watch.throwIfStopped();
+                watch.progress("catalog: %,d of %,d files".formatted(done++, objects.size()));
+                List<TapePiece> pieces =
+                        storage.info(object.getValue()) == null ? data.pieces(object.getKey()) : List.of();
+                try {
+                    if (!pieces.isEmpty()) {
+                        saver.save(pieces, object.getValue());
+                    }
+                } catch (DamagedObjectException | AbsentException e) {
+                    watch.line("a file of the catalog cannot be read from "
+                            + pieces.getFirst().address().barcode() + ": " + Reason.of(e));
+                }
+            }
+        }
     }
 }

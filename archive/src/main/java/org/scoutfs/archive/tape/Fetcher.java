@@ -6,8 +6,6 @@ import static org.scoutfs.archive.tape.FetchedCopies.PIECES;
 import static org.scoutfs.archive.tape.FetchedCopies.RESULTS;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,14 +25,13 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.tape.cartridge.Address;
-import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.library.Library;
 
 /**
- * Copies pieces from tape into the warm place for the orders of {@link FetchedCopies}, sorted by tape position. Only
- * the holder of the store's lock may use it. Not thread-safe.
+ * The standing job that copies pieces from tape into the warm place for the orders of {@link FetchedCopies}, sorted by
+ * their positions on tape. Not thread-safe.
  */
-public final class Fetcher {
+final class Fetcher implements JobRunner.Standing {
     private static final long MAX_BYTES = 100L << 30;
 
     /**
@@ -55,8 +52,8 @@ public final class Fetcher {
     /** The minimum time between two attempts to make room by deleting fetched copies. */
     private static final long ROOM_SECONDS = 60;
 
-    private static final long DIRECTORY_MS = 1000;
-    private static final long BUCKET_MS = 120_000;
+    /** The time between two listings of the orders by an agent, if requests cost money. */
+    private static final long BUCKET_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final ArchiveStore store;
     private final ObjectStorage storage;
@@ -64,38 +61,42 @@ public final class Fetcher {
     private final HostClock clock;
     private final BooleanSupplier stop;
     private final Map<Address, String> refused = new HashMap<>();
-    private @Nullable CartridgeTurns turns;
+    private final long pauseNanos;
+
+    /** The origin of each ordered copy, with the age of its order in seconds. */
+    private final Map<Address, Long> orders = new TreeMap<>();
+
+    private long nextNanos;
     private long sweptSeconds;
     private long limitBytes;
     private long roomBytes;
 
-    private record Wanted(Address origin, TapePiece piece) {}
-
-    public Fetcher(ArchiveStore store, Libraries libraries, HostClock clock, BooleanSupplier stop) {
+    Fetcher(JobSite site, ArchiveStore store, BooleanSupplier stop) {
         this.store = store;
         this.storage = store.storage();
-        this.libraries = libraries;
-        this.clock = clock;
+        this.libraries = site.libraries();
+        this.clock = site.host().clock();
         this.stop = stop;
-    }
-
-    /** Returns the time between two polls. It is longer for a bucket, where requests cost money. */
-    public long pauseMs() {
-        return storage.directory() == null ? BUCKET_MS : DIRECTORY_MS;
+        this.pauseNanos = site.staging() != null && storage.directory() == null ? BUCKET_NANOS : 0;
+        this.nextNanos = clock.nanoTime();
     }
 
     /**
      * Deletes expired results and pieces. The first call also deletes all results that are failures, because their
      * causes may be gone.
      */
-    public void sweep() throws IOException {
+    void sweep() throws IOException {
         sweep(KEPT_SECONDS);
     }
 
-    /** Serves the current orders. Returns when each of them has its result or is waiting for room. */
-    public void poll() throws IOException {
+    @Override
+    public boolean isDue() throws IOException {
+        if (clock.nanoTime() - nextNanos < 0) {
+            return false;
+        }
+        nextNanos = clock.nanoTime() + pauseNanos;
         long now = clock.wallTime().seconds();
-        Map<Address, Long> orders = new TreeMap<>();
+        orders.clear();
         storage.forEach(ORDERS, object -> {
             Address origin = FetchedCopies.originOf(object.name().substring(ORDERS.length()));
             if (origin != null) {
@@ -104,14 +105,25 @@ public final class Fetcher {
             return orders.size() < MAX_ORDERS;
         });
         refused.keySet().retainAll(orders.keySet());
-        if (Math.abs(now - sweptSeconds) >= SAFE_SECONDS) {
+        return !orders.isEmpty() || isSweepDue();
+    }
+
+    private boolean isSweepDue() {
+        return Math.abs(clock.wallTime().seconds() - sweptSeconds) >= SAFE_SECONDS;
+    }
+
+    /** Returns when each order has its result or is waiting for room. */
+    @Override
+    public void run() throws IOException {
+        if (isSweepDue()) {
             sweep();
         }
         if (!orders.isEmpty()) {
-            try {
-                fetch(plan(orders));
-            } finally {
-                unmount();
+            TapeData data = TapeStores.data(store);
+            Library library = libraries.of(store);
+            try (PieceSaver saver =
+                    new PieceSaver(data, storage, label -> new CartridgeTurns(data, library, label, clock, stop))) {
+                fetch(plan(library, saver), saver);
             }
         }
     }
@@ -163,12 +175,9 @@ public final class Fetcher {
     /**
      * Returns the pieces to read now, sorted by address, and answers the orders (requests to fetch a copy) that need no
      * read or cannot be served.
-     *
-     * @param orders the address where each ordered copy was first written, with the age of the order in seconds
      */
-    private List<Wanted> plan(Map<Address, Long> orders) throws IOException {
-        Library library = libraries.of(store);
-        List<Wanted> plan = new ArrayList<>();
+    private List<TapePiece> plan(Library library, PieceSaver saver) throws IOException {
+        List<TapePiece> plan = new ArrayList<>();
         Set<String> present;
         try {
             present = library.barcodes();
@@ -180,7 +189,7 @@ public final class Fetcher {
         }
         for (Map.Entry<Address, Long> order : orders.entrySet()) {
             Address origin = order.getKey();
-            Address unread = readIndexes(origin, present);
+            Address unread = readIndexes(origin, present, saver);
             if (unread != null) {
                 refuseAsAbsent(library, origin, unread.barcode(), order.getValue());
                 continue;
@@ -214,10 +223,10 @@ public final class Fetcher {
                 roomBytes -= bytes(here);
                 refused.remove(origin);
                 storage.delete(List.of(RESULTS + FetchedCopies.key(origin)));
-                here.forEach(piece -> plan.add(new Wanted(origin, piece)));
+                plan.addAll(here);
             }
         }
-        plan.sort(Comparator.comparing(wanted -> wanted.piece.address()));
+        plan.sort(Comparator.comparing(TapePiece::address));
         return plan;
     }
 
@@ -225,11 +234,11 @@ public final class Fetcher {
      * Reads the indexes of a copy from tape if the store lacks them, as it may after a rebuild. Returns the next tar
      * file to read if its cartridge is absent, otherwise null.
      */
-    private @Nullable Address readIndexes(Address origin, Set<String> present) throws IOException {
+    private @Nullable Address readIndexes(Address origin, Set<String> present, PieceSaver saver) throws IOException {
         TapeData data = TapeStores.data(store);
         Address next = data.pieces(origin).isEmpty() ? data.nextUnreadTarFile(origin) : null;
         for (; next != null && present.contains(next.barcode()); next = data.nextUnreadTarFile(origin)) {
-            turnsOf(next).readIndex(next);
+            saver.turnsOf(next).readIndex(next);
         }
         return next;
     }
@@ -281,19 +290,16 @@ public final class Fetcher {
     /**
      * Reads the planned pieces into the warm place. A file that has several pieces gets its result from a later poll.
      */
-    private void fetch(List<Wanted> plan) throws IOException {
-        MemorySegment buffer = MemorySegment.ofArray(new byte[plan.isEmpty() ? 0 : ArchiveStore.PART_BYTES]);
+    private void fetch(List<TapePiece> plan, PieceSaver saver) throws IOException {
         Set<Address> failed = new HashSet<>();
-        for (Wanted wanted : plan) {
-            if (stop.getAsBoolean()) {
-                return;
-            }
-            Member member = wanted.piece.member();
+        for (TapePiece piece : plan) {
             try {
-                if (!failed.contains(wanted.origin)) {
-                    fetch(wanted, buffer);
-                    if (member.piece() == 0 && member.isLastPiece()) {
-                        finishOrder(wanted.origin, "");
+                if (!failed.contains(piece.origin())) {
+                    saver.save(
+                            List.of(piece),
+                            FetchedCopies.nameOf(piece.origin(), piece.member().piece()));
+                    if (piece.member().piece() == 0 && piece.member().isLastPiece()) {
+                        finishOrder(piece.origin(), "");
                     }
                 }
             } catch (IOException e) {
@@ -301,48 +307,13 @@ public final class Fetcher {
                     return;
                 }
                 if (!(e instanceof DamagedObjectException)) {
-                    unmount();
+                    saver.close();
                 }
-                failed.add(wanted.origin);
+                failed.add(piece.origin());
                 finishOrder(
-                        wanted.origin,
+                        piece.origin(),
                         "it could not be read from tape, and is tried again in an hour or two: " + Reason.of(e));
             }
         }
-    }
-
-    private void fetch(Wanted wanted, MemorySegment buffer) throws IOException {
-        Member member = wanted.piece.member();
-        CartridgeTurns reader = turnsOf(wanted.piece.address());
-        try (ObjectStorage.Upload upload =
-                storage.create(FetchedCopies.nameOf(wanted.origin, member.piece()), member.storedBytes())) {
-            for (Member.Part part : member.parts()) {
-                reader.read(wanted.piece, part, buffer);
-                upload.write(buffer.asSlice(0, member.bytesOf(part)).asByteBuffer());
-            }
-            upload.finish();
-        }
-    }
-
-    private CartridgeTurns turnsOf(Address address) throws IOException {
-        if (stop.getAsBoolean()) {
-            throw new InterruptedIOException("it was stopped");
-        }
-        if (turns == null || turns.label().labelling() != address.labelling() || turns.isOver()) {
-            unmount();
-            CartridgeRecord record = TapeStores.data(store).cartridgeOf(address);
-            if (record == null) {
-                throw new IOException("the cartridge " + address.barcode() + " was repacked meanwhile");
-            }
-            turns = new CartridgeTurns(TapeStores.data(store), libraries.of(store), record.label(), clock, stop);
-        }
-        return turns;
-    }
-
-    private void unmount() {
-        if (turns != null) {
-            turns.close();
-        }
-        turns = null;
     }
 }

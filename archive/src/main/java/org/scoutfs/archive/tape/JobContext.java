@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.tape.cartridge.Label;
@@ -190,5 +192,53 @@ public final class JobContext {
     /** Returns a report of the output so far, with the state {@code RUNNING}. */
     public synchronized JobReport report(long seconds) {
         return new JobReport(JobReport.State.RUNNING, seconds, progress, dropped, List.copyOf(lines), "");
+    }
+
+    /** The work of a job on one cartridge. */
+    @FunctionalInterface
+    interface Step {
+        void run(String barcode) throws FsException, IOException;
+    }
+
+    /**
+     * Runs a step for each cartridge. A failure is a problem of the job, and the other cartridges still get their turn.
+     */
+    void forEach(int together, List<String> barcodes, String what, Step step) throws IOException {
+        DriveWork.forEach(host(), together, barcodes, barcode -> {
+            throwIfStopped();
+            progress(barcode + ": beginning to " + what);
+            try {
+                Barcodes.requireKnown(this, barcode);
+                step.run(barcode);
+            } catch (FsException e) {
+                throwIfStopped();
+                problem("cannot " + what + " " + barcode + ": " + Failures.reason(e));
+            } catch (IOException e) {
+                throwIfStopped();
+                store.checkPresent();
+                problem("cannot " + what + " " + barcode, e);
+            }
+        });
+    }
+
+    TapeData data() {
+        return TapeStores.data(store);
+    }
+
+    CartridgeRecord record(String barcode) throws IOException {
+        CartridgeRecord record = data().cartridges().get(barcode);
+        if (record == null) {
+            String verify = TapeStores.verifyCommand(store, barcode);
+            throw new BadArgumentException(
+                    data().cartridges().wasRetired(barcode)
+                            ? "it was retired; put it into the library, and " + verify + " takes it back"
+                            : "the store has no sound record of the cartridge " + barcode
+                                    + "; if the cartridge belongs to this store, " + verify + " recreates the record");
+        }
+        return record;
+    }
+
+    CartridgeTurns turns(Label label) throws IOException {
+        return new CartridgeTurns(data(), library(), label, host().clock(), this::isStopped);
     }
 }

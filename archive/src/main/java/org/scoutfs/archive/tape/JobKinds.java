@@ -15,15 +15,15 @@ public final class JobKinds {
             Map.entry(RebuildJob.KIND, RebuildJob::run),
             Map.entry(CartridgeCheck.KIND, CartridgeCheck::run),
             Map.entry(Repack.KIND, Repack::run),
-            Map.entry(CartridgeUse.OPEN, CartridgeUse::open),
-            Map.entry(CartridgeUse.CLOSE, CartridgeUse::close),
-            Map.entry(CartridgeUse.DISABLE, CartridgeUse::disable),
+            Map.entry(CartridgeUse.OPEN, CartridgeUse.of(CartridgeUse.OPEN)),
+            Map.entry(CartridgeUse.CLOSE, CartridgeUse.of(CartridgeUse.CLOSE)),
+            Map.entry(CartridgeUse.DISABLE, CartridgeUse.of(CartridgeUse.DISABLE)),
             Map.entry(WRITE, _ -> {
                 throw new IOException(
                         "no agent runs, so no file waits for tape: start it, or run 'scoutfs archive run --once'");
             }),
-            Map.entry(Losses.LOSE, Losses::lose),
-            Map.entry(Losses.UNDO, Losses::undo),
+            Map.entry(CartridgeUse.LOSE, CartridgeUse.of(CartridgeUse.LOSE)),
+            Map.entry(CartridgeUse.FIND, CartridgeUse.of(CartridgeUse.FIND)),
             Map.entry(LibraryJobs.IMPORT, LibraryJobs::importCartridges),
             Map.entry(LibraryJobs.EXPORT, LibraryJobs::export),
             Map.entry(LibraryJobs.DRAIN, LibraryJobs::drain),
@@ -31,7 +31,7 @@ public final class JobKinds {
 
     /** The kinds that change which cartridges are lost or suspect. */
     public static final Set<String> CHANGING_ALERTS =
-            Set.of(CartridgeCheck.KIND, Repack.KIND, Losses.LOSE, Losses.UNDO);
+            Set.of(CartridgeCheck.KIND, Repack.KIND, CartridgeUse.LOSE, CartridgeUse.FIND);
 
     private JobKinds() {}
 }

@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.Reason;
@@ -19,6 +21,8 @@ import org.scoutfs.libc.ShownText;
  * its own thread.
  */
 public final class JobRunner {
+    static final String THREAD = "archive-job";
+
     private static final int MAX_RUNNING = 32;
     private static final int MAX_RESULTS = 50;
     private static final long RESULT_SECONDS = TimeUnit.DAYS.toSeconds(7);
@@ -33,6 +37,8 @@ public final class JobRunner {
     private static final long BUSY_BUCKET_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long IDLE_BUCKET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final JobSite site;
     private final ArchiveStore store;
     private final JobFiles files;
@@ -43,14 +49,32 @@ public final class JobRunner {
     /** For each finished job, the Unix time at which it ended. The reports of these jobs are not read again. */
     private final NavigableMap<String, Long> results = new TreeMap<>();
 
+    private final List<StandingRun> standing = new CopyOnWriteArrayList<>();
+    private final Consumer<Runnable> start;
     private boolean accepting = true;
     private long nextNanos;
+
+    /**
+     * A job that has no request and no report, because its work is ordered copy by copy. It runs in one thread at a
+     * time.
+     */
+    interface Standing {
+        boolean isDue() throws IOException;
+
+        void run() throws IOException;
+    }
 
     /**
      * @param ending stops the jobs when it returns true. It must also return true while this process does not hold the
      *     lock
      */
     public JobRunner(JobSite site, ArchiveStore store, BooleanSupplier ending) {
+        this(site, store, ending, job -> site.host().threads().platform(THREAD, job));
+    }
+
+    /** @param start runs a job in a new thread */
+    JobRunner(JobSite site, ArchiveStore store, BooleanSupplier ending, Consumer<Runnable> start) {
+        this.start = start;
         this.site = site;
         this.store = store;
         this.files = new JobFiles(store.storage());
@@ -61,7 +85,61 @@ public final class JobRunner {
 
     /** Returns whether no job is running. Any thread may call it. */
     public boolean isIdle() {
-        return running.values().stream().allMatch(RunningJob::hasEnded);
+        return standing.stream().noneMatch(job -> job.running)
+                && running.values().stream().allMatch(RunningJob::hasEnded);
+    }
+
+    /**
+     * Adds a standing job.
+     *
+     * @param problems receives {@code failure} with the reason, once for a failure that repeats
+     */
+    void add(Standing job, String failure, Consumer<String> problems) {
+        standing.add(new StandingRun(job, why -> problems.accept(failure + ": " + why)));
+    }
+
+    /** A standing job, with its thread and its last failure. */
+    private final class StandingRun {
+        private final Standing job;
+        private final Consumer<String> problems;
+        private volatile boolean running;
+        private String failure = "";
+        private long notBeforeNanos = clock.nanoTime();
+
+        StandingRun(Standing job, Consumer<String> problems) {
+            this.job = job;
+            this.problems = problems;
+        }
+
+        void startIfDue() {
+            try {
+                if (!running && clock.nanoTime() - notBeforeNanos >= 0 && job.isDue()) {
+                    running = true;
+                    start.accept(this::run);
+                }
+            } catch (IOException e) {
+                failed(e);
+            }
+        }
+
+        private void run() {
+            try {
+                job.run();
+                failure = "";
+            } catch (IOException e) {
+                failed(e);
+            } finally {
+                running = false;
+            }
+        }
+
+        private void failed(IOException why) {
+            if (!Reason.of(why).equals(failure) && !ending.getAsBoolean()) {
+                problems.accept(Reason.of(why));
+            }
+            failure = Reason.of(why);
+            notBeforeNanos = clock.nanoTime() + RETRY_NANOS;
+        }
     }
 
     /** Stops starting new jobs. Later requests are left to the next process that takes the lock. */
@@ -74,7 +152,11 @@ public final class JobRunner {
      * only when a poll is due.
      */
     public void poll() throws IOException {
-        if (clock.nanoTime() - nextNanos < 0 || ending.getAsBoolean()) {
+        if (ending.getAsBoolean()) {
+            return;
+        }
+        standing.forEach(StandingRun::startIfDue);
+        if (clock.nanoTime() - nextNanos < 0 || !accepting && running.isEmpty()) {
             return;
         }
         try {
@@ -137,7 +219,7 @@ public final class JobRunner {
             // again.
             job.save();
             running.put(id, job);
-            site.host().threads().platform("archive-job", () -> job.run(kind));
+            start.accept(() -> job.run(kind));
         }
     }
 

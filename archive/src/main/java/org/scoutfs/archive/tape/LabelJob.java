@@ -58,7 +58,7 @@ public final class LabelJob {
     private LabelJob(JobContext job, @Nullable String force) throws IOException {
         this.force = force;
         this.job = job;
-        this.data = TapeStores.data(job.store());
+        this.data = job.data();
         this.library = job.library();
     }
 
@@ -168,7 +168,10 @@ public final class LabelJob {
     private @Nullable Cartridge ownOrErasable(Mount mount, String barcode) throws IOException {
         try {
             Cartridge own = Cartridge.open(mount.drive(), data.store());
-            if (force == null || !data.cartridges().isRetired(own.label()) || isRecorded(own.label())) {
+            // A retired label has a record if a job was killed while it retired the cartridge or took it back.
+            if (force == null
+                    || !data.cartridges().isRetired(own.label())
+                    || data.cartridges().find(own.label()) != null) {
                 return own;
             }
             CartridgeRecord retired = data.cartridges().retiredAfterReading(own.label());
@@ -203,14 +206,6 @@ public final class LabelJob {
             }
             return null;
         }
-    }
-
-    /**
-     * Returns whether a label has a record. A retired one has if a job was killed while it retired it or took it back.
-     */
-    private boolean isRecorded(Label label) throws IOException {
-        CartridgeRecord record = data.cartridges().get(label.barcode());
-        return record != null && record.label().equals(label);
     }
 
     /**

@@ -91,10 +91,9 @@ final class LaterFiles {
             if (tarFile.written().seconds() < state.unixSeconds() - SEARCHED_SECONDS) {
                 return;
             }
-            for (Member member : tarFile.members()) {
-                if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid() && member.isLastPiece()) {
-                    Address here = Address.of(cartridge.label(), tarFile.location(), member.offset());
-                    consider(store, Objects.requireNonNullElse(member.origin(), here), member);
+            for (TapePiece piece : store.knownMembers(cartridge.label(), number)) {
+                if (piece.isOfFile() && piece.member().isLastPiece()) {
+                    consider(store, piece.origin(), piece.member());
                 }
             }
         }
@@ -121,8 +120,7 @@ final class LaterFiles {
             before = new Found(file, first.written().seconds(), new TreeMap<>());
             found.put(file.inode(), before);
         }
-        CopyLocation location =
-                new TapeObject(pieces.stream().map(TapePiece::member).toList()).location(origin);
+        CopyLocation location = TapeObject.of(pieces).location(origin);
         before.records.putIfAbsent(
                 store.storeId(),
                 new ArchiveRecord(

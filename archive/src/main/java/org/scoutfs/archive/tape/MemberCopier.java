@@ -20,7 +20,6 @@ import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.upkeep.Wants;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -107,7 +106,7 @@ final class MemberCopier {
 
     /** Copies the members from the source cartridge, in tape order. Needs two drives. */
     void fromCartridge() throws IOException {
-        try (CartridgeTurns source = Cartridges.turns(job, label)) {
+        try (CartridgeTurns source = job.turns(label)) {
             pass(source, (piece, writer) -> {
                 if (!damaged.contains(piece.address())) {
                     // Loads the destination and the source together.
@@ -129,27 +128,14 @@ final class MemberCopier {
      * Copies the remaining members from the volume and the other stores. Holds no drive while it waits, because recalls
      * may need the drive.
      */
-    void fromElsewhere(Staging staging) throws IOException {
+    void fromElsewhere(Staging staging) throws FsException, IOException {
         sought = new InodeSet();
         try (Wants earlier = new Wants(ino -> sought.contains(ino), () -> {})) {
             fromElsewhere(staging, earlier);
         }
     }
 
-    /** Adds what the states name of the files that the last pass has missed, and returns whether there were any. */
-    private boolean search(Wants earlier) throws IOException {
-        boolean searches = newlySought;
-        newlySought = false;
-        try {
-            // A state that cannot be read only means fewer sources.
-            String _ = searches ? NamedCopies.readPast(job, earlier) : "";
-        } catch (FsException e) {
-            throw new IOException("the catalog cannot be read: " + Failures.reason(e), e);
-        }
-        return searches;
-    }
-
-    private void fromElsewhere(Staging staging, Wants earlier) throws IOException {
+    private void fromElsewhere(Staging staging, Wants earlier) throws FsException, IOException {
         HostClock clock = job.host().clock();
         long since = clock.nanoTime();
 
@@ -162,7 +148,10 @@ final class MemberCopier {
             });
             since = confirmed > before ? clock.nanoTime() : since;
             boolean lacksRoom = releaseCopied(staging);
-            if (search(earlier)) {
+            if (newlySought) {
+                newlySought = false;
+                // A state that cannot be read only means fewer sources.
+                String _ = NamedCopies.readPast(job, earlier);
                 continue;
             }
             if (awaited.isEmpty()) {
@@ -201,16 +190,12 @@ final class MemberCopier {
      * Has the files released that are not awaited any more. Returns whether the data device is too full for stage
      * requests.
      */
-    private boolean releaseCopied(Staging staging) throws IOException {
-        try {
-            staging.requestRelease(
-                    requested.stream().filter(ino -> !awaited.contains(ino)).toList());
-            requested.retainAll(awaited);
-            return staging.volume().space().usedPercent()
-                    >= staging.context().pressure().requestPercent();
-        } catch (FsException e) {
-            throw new IOException("the volume has failed: " + Failures.reason(e), e);
-        }
+    private boolean releaseCopied(Staging staging) throws FsException {
+        staging.requestRelease(
+                requested.stream().filter(ino -> !awaited.contains(ino)).toList());
+        requested.retainAll(awaited);
+        return staging.volume().space().usedPercent()
+                >= staging.context().pressure().requestPercent();
     }
 
     private boolean request(Staging staging, long ino) throws IOException {

@@ -11,7 +11,6 @@ import org.scoutfs.archive.rules.FileStatuses;
 import org.scoutfs.archive.tape.CartridgeRecord.State;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
-import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 
@@ -31,7 +30,7 @@ final class MissingCopies {
     MissingCopies(JobContext job, CartridgeRecord cartridge, boolean lacksIndex) {
         this.lacksIndex = lacksIndex;
         this.job = job;
-        this.data = TapeStores.data(job.store());
+        this.data = job.data();
         this.cartridge = cartridge;
     }
 
@@ -72,7 +71,7 @@ final class MissingCopies {
         return count == 0;
     }
 
-    private boolean report(NamedCopies.Named copy) throws IOException {
+    private boolean report(NamedCopies.Named copy) throws FsException, IOException {
         if (!data.pieces(copy.origin()).isEmpty()) {
             return false;
         }
@@ -88,24 +87,20 @@ final class MissingCopies {
     }
 
     /** Has the agent write a file again, if that is online or has a sound copy. Its record stays until then. */
-    private boolean makeDue(long ino) throws IOException {
+    private boolean makeDue(long ino) throws FsException {
         FileStatuses statuses = Objects.requireNonNull(job.staging()).files();
-        try {
-            FileStatus file = statuses.read(ino);
-            if (file == null
-                    || !file.rule().includes(job.store().id())
-                    || file.state().offline() > 0 && file.copies().isEmpty()) {
-                return false;
-            }
-            statuses.indexes()
-                    .change(
-                            List.of(AttributeChange.add(
-                                    ino, Exclusion.mark(job.store().id(), true))),
-                            VolumeIndexes.Failed.THROW);
-            statuses.indexes().refresh();
-            return true;
-        } catch (FsException e) {
-            throw new IOException("the volume has failed: " + Failures.reason(e), e);
+        FileStatus file = statuses.read(ino);
+        if (file == null
+                || !file.rule().includes(job.store().id())
+                || file.state().offline() > 0 && file.copies().isEmpty()) {
+            return false;
         }
+        statuses.indexes()
+                .change(
+                        List.of(AttributeChange.add(
+                                ino, Exclusion.mark(job.store().id(), true))),
+                        VolumeIndexes.Failed.THROW);
+        statuses.indexes().refresh();
+        return true;
     }
 }

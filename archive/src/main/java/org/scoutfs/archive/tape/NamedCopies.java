@@ -42,7 +42,7 @@ public final class NamedCopies {
     /** Decides whether a copy is counted. */
     @FunctionalInterface
     public interface Filter {
-        boolean counts(Named copy) throws IOException;
+        boolean counts(Named copy) throws FsException, IOException;
     }
 
     private NamedCopies() {}

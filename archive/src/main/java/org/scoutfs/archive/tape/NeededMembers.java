@@ -1,18 +1,14 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.util.Objects;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
-import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.SourceFile;
-import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * The members of a cartridge that prune has not noted as dead, and their copies on other cartridges. Not thread-safe.
@@ -37,7 +33,7 @@ final class NeededMembers {
     /** @param destinations selects the cartridges on which a copy counts */
     NeededMembers(JobContext job, Label label, Predicate<String> destinations) {
         this.job = job;
-        this.data = TapeStores.data(job.store());
+        this.data = job.data();
         this.label = label;
         this.destinations = destinations;
     }
@@ -55,55 +51,40 @@ final class NeededMembers {
     boolean forEach(IntPredicate tapeFiles, Visitor visitor) throws IOException {
         DeadCopies notes = TapeStores.deadCopies(job.store());
         unknown.clear();
-        int last = data.lastFileNumber(Cartridges.record(job, label));
+        int last = data.lastFileNumber(data.cartridges().require(label));
         for (int number = 1; number <= last; number++) {
             job.throwIfStopped();
             if (!tapeFiles.test(number)) {
                 continue;
             }
-            TarFile tarFile = data.tarFile(label, number);
-            if (tarFile == null) {
+            List<TapePiece> members = data.members(label, number);
+            if (members == null) {
                 job.store().checkPresent();
                 unknown.add(number);
-            } else if (!visit(tarFile, notes, visitor)) {
+            } else if (!visit(members, notes.of(TapeData.address(label, number).tarFileName()), visitor)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean visit(TarFile tarFile, DeadCopies notes, Visitor visitor) throws IOException {
-        Set<Long> dead = notes.of(Address.of(label, tarFile.location(), 0).tarFileName());
-        for (Member member : tarFile.members()) {
-            if (member.file().kind() == SourceFile.Kind.USER && !member.isVoid() && !dead.contains(member.offset())) {
-                TapePiece piece = new TapePiece(
-                        Address.of(label, tarFile.location(), member.offset()), tarFile.location(), member);
-                if (!visitor.visit(piece, copyOf(piece))) {
-                    return false;
-                }
+    private boolean visit(List<TapePiece> members, Set<Long> dead, Visitor visitor) throws IOException {
+        for (TapePiece piece : members) {
+            if (piece.isOfFile() && !dead.contains(piece.address().offset()) && !visitor.visit(piece, copyOf(piece))) {
+                return false;
             }
         }
         return true;
     }
 
     private @Nullable TapePiece copyOf(TapePiece piece) throws IOException {
-        Member member = piece.member();
-        Address origin = Objects.requireNonNullElse(member.origin(), piece.address());
-        for (Address address : data.locate(origin, member.piece())) {
-            TapePiece copy = counts(address) ? data.pieceAt(address, origin, member.piece()) : null;
-            if (copy != null && copy.member().parts().equals(member.parts())) {
+        for (TapePiece copy : data.copiesOf(piece)) {
+            CartridgeRecord cartridge = data.cartridgeOf(copy.address());
+            if (cartridge != null && cartridge.isTrusted() && destinations.test(cartridge.barcode())) {
                 return copy;
             }
         }
         return null;
-    }
-
-    private boolean counts(Address address) throws IOException {
-        CartridgeRecord cartridge = data.cartridgeOf(address);
-        return cartridge != null
-                && cartridge.isTrusted()
-                && !address.barcode().equals(label.barcode())
-                && destinations.test(address.barcode());
     }
 
     boolean areCopied() throws IOException {
@@ -117,11 +98,8 @@ final class NeededMembers {
 
     /** Returns whether the cartridge holds a file of the catalog. Such files are not copied like other members. */
     boolean hasCatalog() throws IOException {
-        for (int number = data.lastFileNumber(Cartridges.record(job, label)); number > 0; number--) {
-            TarFile tarFile = data.tarFile(label, number);
-            if (tarFile != null
-                    && tarFile.members().stream()
-                            .anyMatch(member -> member.file().kind() == SourceFile.Kind.CATALOG)) {
+        for (int number = data.lastFileNumber(data.cartridges().require(label)); number > 0; number--) {
+            if (!data.knownMembers(label, number).stream().allMatch(TapePiece::isOfFile)) {
                 return true;
             }
         }

@@ -1,24 +1,23 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
-import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
-import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.TarFile;
 import org.scoutfs.tape.library.AbsentException;
 
 /**
- * Reads back the new tar files of the cartridges for which releases of this process wait. A copy that is only on tape
- * must have been read once before its file is released. One thread calls {@link #poll}.
+ * The standing job that reads back the new tar files of the cartridges for which releases of this process wait. A copy
+ * that is only on tape must have been read once before its file is released.
  */
-public final class NewCopiesReader {
+final class NewCopiesReader implements JobRunner.Standing {
     /** How long a load or one member may take before the reading no longer counts as progress. */
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -34,12 +33,12 @@ public final class NewCopiesReader {
     private final HostClock clock;
     private final AgentLog log;
     private final BooleanSupplier stop;
+    private final NavigableSet<String> ordered = new ConcurrentSkipListSet<>();
     private volatile boolean reading;
     private volatile long progressNanos;
-    private long notBeforeNanos;
+    private volatile long notBeforeNanos;
 
-    public NewCopiesReader(
-            ArchiveStore store, Libraries libraries, HostClock clock, AgentLog log, BooleanSupplier stop) {
+    NewCopiesReader(ArchiveStore store, Libraries libraries, HostClock clock, AgentLog log, BooleanSupplier stop) {
         this.store = store;
         this.data = TapeStores.data(store);
         this.libraries = libraries;
@@ -49,20 +48,33 @@ public final class NewCopiesReader {
         this.notBeforeNanos = clock.nanoTime();
     }
 
-    /** Whether a cartridge is being loaded or read. Thread-safe. */
-    public boolean isReading() {
-        return reading;
+    /**
+     * Orders cartridges, and returns whether they will be read. If not, releases tell the administrator what to run.
+     * Thread-safe.
+     */
+    boolean order(List<String> barcodes) {
+        boolean accepts = !stop.getAsBoolean() && clock.nanoTime() - notBeforeNanos >= 0;
+        if (accepts) {
+            ordered.addAll(barcodes);
+        }
+        return accepts;
     }
 
     /** Whether a cartridge is being read, and that has not stalled. Thread-safe. */
-    public boolean advances() {
+    boolean advances() {
         return reading && clock.nanoTime() - progressNanos < STALL_NANOS;
     }
 
-    /** Reads the cartridges that were ordered. After a failure, releases tell the administrator what to run. */
-    public void poll() {
-        boolean accepts = !stop.getAsBoolean() && clock.nanoTime() - notBeforeNanos >= 0;
-        for (String barcode : data.readOrders().take(accepts)) {
+    @Override
+    public boolean isDue() {
+        return !ordered.isEmpty();
+    }
+
+    @Override
+    public void run() {
+        List<String> barcodes = List.copyOf(ordered);
+        ordered.removeAll(barcodes);
+        for (String barcode : barcodes) {
             progressNanos = clock.nanoTime();
             reading = true;
             try {
@@ -70,6 +82,7 @@ public final class NewCopiesReader {
             } catch (IOException e) {
                 boolean isOutside = e instanceof AbsentException absent && absent.isOutside();
                 notBeforeNanos = clock.nanoTime() + (isOutside ? WANTED_NANOS : RETRY_NANOS);
+                ordered.clear();
                 if (!stop.getAsBoolean()) {
                     log.problem("cannot read back the cartridge " + barcode + ", will try again: " + Reason.of(e));
                 }
@@ -88,15 +101,15 @@ public final class NewCopiesReader {
             throw new IOException(record.obstacles());
         }
         Label label = record.label();
-        MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
+
         int last = data.lastFileNumber(record);
         try (CartridgeTurns turns = new CartridgeTurns(data, libraries.of(store), label, clock, stop)) {
             for (int number = record.readFiles() + 1; number <= last; number++) {
                 // No file is released onto a tar file without an index, and only 'archive verify --cartridge' makes one
                 // anew.
-                TarFile tarFile = data.tarFile(label, number);
-                if (tarFile != null) {
-                    read(turns, tarFile, buffer);
+                for (TapePiece piece : data.knownMembers(label, number)) {
+                    turns.check(piece);
+                    progressNanos = clock.nanoTime();
                 }
                 int done = number;
                 data.cartridges().change(label, now -> now.readUpTo(done));
@@ -107,14 +120,6 @@ public final class NewCopiesReader {
                 libraries.of(store).want(barcode);
             }
             throw e;
-        }
-    }
-
-    private void read(CartridgeTurns turns, TarFile tarFile, MemorySegment buffer) throws IOException {
-        for (Member member : tarFile.members()) {
-            Address address = Address.of(turns.label(), tarFile.location(), member.offset());
-            turns.check(new TapePiece(address, tarFile.location(), member), buffer);
-            progressNanos = clock.nanoTime();
         }
     }
 }

@@ -2,8 +2,11 @@ package org.scoutfs.archive.tape;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -25,34 +28,42 @@ public final class OwnFetcher implements AutoCloseable {
     public OwnFetcher(List<ArchiveStore> stores, TapeAccess access, Host host, Consumer<String> log)
             throws IOException {
         this.libraries = new Libraries(stores, access, host, log);
+        JobSite site = new JobSite(stores, libraries, host, null, Map.of(), log);
         for (ArchiveStore store : stores) {
             try {
-                begin(store, host, log);
+                begin(site, store);
             } catch (IOException e) {
                 log.accept("cannot read from the tapes of " + store.location() + ": " + Reason.of(e));
             }
         }
     }
 
-    private void begin(ArchiveStore store, Host host, Consumer<String> log) throws IOException {
+    private void begin(JobSite site, ArchiveStore store) throws IOException {
         ObjectStorage.Held lock = libraries.has(store) ? store.tryLock() : null;
-        if (lock != null) {
-            locks.add(lock);
-            Fetcher fetcher = new Fetcher(store, libraries, host.clock(), () -> closed || !lock.isHeld());
-            try {
-                fetcher.sweep();
-            } finally {
-                host.threads().platform("archive-fetch", () -> serve(fetcher, lock, host, log));
-            }
+        if (lock == null) {
+            return;
+        }
+        locks.add(lock);
+        AtomicBoolean failed = new AtomicBoolean();
+        BooleanSupplier ending = () -> closed || failed.get() || !lock.isHeld();
+        Fetcher fetcher = new Fetcher(site, store, ending);
+        JobRunner runner = new JobRunner(site, store, ending);
+        // The jobs of other commands could outlast this one.
+        runner.stopAccepting();
+        runner.add(fetcher, "cannot read from tape", site.log().andThen(_ -> failed.set(true)));
+        try {
+            fetcher.sweep();
+        } finally {
+            site.host().threads().platform("archive-jobs", () -> serve(site, runner, ending, lock));
         }
     }
 
-    private void serve(Fetcher fetcher, ObjectStorage.Held lock, Host host, Consumer<String> log) {
+    private void serve(JobSite site, JobRunner runner, BooleanSupplier ending, ObjectStorage.Held lock) {
         try {
             try {
-                while (!closed && lock.isHeld()) {
-                    fetcher.poll();
-                    host.clock().sleep(POLL_NANOS);
+                while (!ending.getAsBoolean()) {
+                    runner.poll();
+                    site.host().clock().sleep(POLL_NANOS);
                 }
             } finally {
                 // Unlocking makes the files that wait for this fetcher fail now.
@@ -60,7 +71,7 @@ public final class OwnFetcher implements AutoCloseable {
             }
         } catch (IOException | InterruptedException e) {
             if (!closed) {
-                log.accept("cannot read from tape: " + Reason.of(e));
+                site.log().accept("cannot read from tape: " + Reason.of(e));
             }
         }
     }

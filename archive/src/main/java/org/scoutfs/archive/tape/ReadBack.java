@@ -1,7 +1,6 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +14,6 @@ import org.scoutfs.archive.backend.Fields;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
-import org.scoutfs.tape.cartridge.Member;
-import org.scoutfs.tape.cartridge.TarFile;
 
 /**
  * Verifies the tar files that hold the new copies of one cartridge's members. This takes hours, so the verified tar
@@ -27,13 +24,13 @@ final class ReadBack {
     private static final int NOTED_TOGETHER = 32;
 
     private final JobContext job;
-    private final TapeData data;
+
     private final Label source;
     private final Set<String> read = new TreeSet<>();
 
     ReadBack(JobContext job, Label source) throws IOException {
         this.job = job;
-        this.data = TapeStores.data(job.store());
+
         this.source = source;
         try {
             Fields note = Fields.decode(job.store().storage().get(PREFIX + source.barcode()));
@@ -72,8 +69,7 @@ final class ReadBack {
         });
         boolean sound = true;
         for (Map.Entry<String, SortedSet<Integer>> cartridge : unread.entrySet()) {
-            try (CartridgeTurns turns = Cartridges.turns(
-                    job, Cartridges.record(job, cartridge.getKey()).label())) {
+            try (CartridgeTurns turns = job.turns(job.record(cartridge.getKey()).label())) {
                 for (int number : cartridge.getValue()) {
                     job.progress(source.barcode() + ": reading back " + cartridge.getKey() + ", tape file " + number
                             + " of " + cartridge.getValue().getLast());
@@ -90,16 +86,14 @@ final class ReadBack {
     }
 
     private void read(CartridgeTurns turns, int number) throws IOException {
-        TarFile tarFile = data.tarFile(turns.label(), number);
-        if (tarFile == null) {
+        List<TapePiece> members = job.data().members(turns.label(), number);
+        if (members == null) {
             return;
         }
-        MemorySegment buffer = MemorySegment.ofArray(new byte[ArchiveStore.PART_BYTES]);
-        for (Member member : tarFile.members()) {
-            Address address = Address.of(turns.label(), tarFile.location(), member.offset());
-            turns.check(new TapePiece(address, tarFile.location(), member), buffer);
+        for (TapePiece piece : members) {
+            turns.check(piece);
         }
-        read.add(Address.of(turns.label(), tarFile.location(), 0).tarFileName());
+        read.add(TapeData.address(turns.label(), number).tarFileName());
         if (read.size() % NOTED_TOGETHER == 0) {
             save();
         }

@@ -330,8 +330,7 @@ public final class Rebuild {
      * @return false if no copy of the catalog was found
      */
     private boolean complete(WarmPlace place, String hostName, String libraryId) throws FsException, IOException {
-        CatalogMembers members = new CatalogMembers(place.storage, place.data, library, host.clock(), watch);
-        CatalogCopy newest = new CatalogRecovery(place.storage, place.data.storeId(), members, watch).run();
+        CatalogCopy newest = new CatalogRecovery(place, library, host.clock(), watch).run();
         if (newest == null) {
             return false;
         }
@@ -341,11 +340,14 @@ public final class Rebuild {
         }
         place.complete(newest, latest, hostName, libraryId);
         for (CartridgeRecord record : place.data.cartridges().all()) {
-            members.forEach(record, (_, member) -> {
-                if (member.origin() != null && member.piece() > 0) {
-                    place.noteOrigin(member.origin(), record.label());
+            for (int number = 1; number <= record.last().fileNumber(); number++) {
+                watch.throwIfStopped();
+                for (TapePiece piece : place.data.knownMembers(record.label(), number)) {
+                    if (piece.member().piece() > 0) {
+                        place.noteOrigin(piece.origin(), record.label());
+                    }
                 }
-            });
+            }
         }
         return true;
     }

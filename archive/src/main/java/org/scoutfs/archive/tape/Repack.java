@@ -14,6 +14,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.CartridgeRecord.State;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.library.Mount;
@@ -83,7 +84,7 @@ public final class Repack {
                 .asMatchPredicate();
         Set<String> occupied = ConcurrentHashMap.newKeySet();
         occupied.addAll(sources);
-        Cartridges.forEach(job, Math.max(1, job.drives() / 2), sources, "repack", barcode -> {
+        job.forEach(Math.max(1, job.drives() / 2), sources, "repack", barcode -> {
             // Once a source is free, it can be a destination for the next ones.
             if (repack(barcode, allowed.and(other -> !occupied.contains(other)))) {
                 occupied.remove(barcode);
@@ -96,13 +97,13 @@ public final class Repack {
      *
      * @return whether the cartridge is now free or retired
      */
-    private boolean repack(String barcode, Predicate<String> destinations) throws IOException {
+    private boolean repack(String barcode, Predicate<String> destinations) throws FsException, IOException {
         data.clearCaches();
         if (data.cartridges().get(barcode) == null && data.cartridges().wasRetired(barcode)) {
             requireRightlyRetired(barcode);
             return finish(barcode, " is retired");
         }
-        CartridgeRecord before = Cartridges.record(job, barcode);
+        CartridgeRecord before = job.record(barcode);
         requireSeenOrLost(before);
 
         if (!retire && isFree(before)) {
@@ -126,7 +127,7 @@ public final class Repack {
             }
         }
         String copied = "copied " + ByteSizes.humanSpaced(copier.bytes()) + "; it ";
-        CartridgeRecord checked = Cartridges.record(job, label);
+        CartridgeRecord checked = data.cartridges().require(label);
         requireSeenOrLost(checked);
         boolean emptied = isEmptied(checked, members, readBack);
         // A trusted cartridge was just read to its end, so its indexes show all that it has.
@@ -164,7 +165,7 @@ public final class Repack {
      * cartridges whose records are out of date too.
      */
     private void requireKnownLabel(CartridgeTurns turns) throws IOException {
-        if (Cartridges.adoptLaterLabel(job, turns, false)) {
+        if (UnseenCartridge.adoptLaterLabel(job, turns, false)) {
             throw new IOException("it has other contents than the warm place has recorded; repeat the command after"
                     + " 'scoutfs tape rebuild --all'");
         }
@@ -178,11 +179,11 @@ public final class Repack {
         if (record.state() != State.OPEN || data.lastFileNumber(record) > 0) {
             return false;
         }
-        try (CartridgeTurns turns = Cartridges.turns(job, record.label())) {
+        try (CartridgeTurns turns = job.turns(record.label())) {
             requireKnownLabel(turns);
-            Cartridges.scan(job, turns, record.last(), job::print).run();
+            new CartridgeScan(turns, record.last(), job::print, job::progress).run();
         }
-        return Cartridges.record(job, record.label()).equals(record);
+        return data.cartridges().require(record.label()).equals(record);
     }
 
     /** Checks, before anything is changed, that there are enough drives and a destination cartridge. */
@@ -203,13 +204,12 @@ public final class Repack {
      * Also records the tar files that a killed writer may have left unrecorded.
      */
     private void closeForWriting(Label label) throws IOException {
-        try (CartridgeTurns turns = Cartridges.turns(job, label)) {
+        try (CartridgeTurns turns = job.turns(label)) {
             requireKnownLabel(turns);
             Mount mount = turns.mount();
             data.cartridges().change(label, record -> record.with(State.FULL));
             if (!Relabelling.isErased(mount, label)) {
-                Cartridges.scan(job, turns, Cartridges.record(job, label).last(), job::print)
-                        .run();
+                new CartridgeScan(turns, data.cartridges().require(label).last(), job::print, job::progress).run();
                 // Checks the label again, because the scan may have moved to another drive, which may have been the
                 // first that could read it.
                 requireKnownLabel(turns);
@@ -223,7 +223,7 @@ public final class Repack {
      * @return false if copies have to be made again
      */
     private boolean copy(String barcode, MemberCopier copier, NeededMembers members, ReadBack readBack, boolean lost)
-            throws IOException {
+            throws FsException, IOException {
         if (!lost) {
             copier.fromCartridge();
         }
@@ -277,9 +277,10 @@ public final class Repack {
         return names.count() == 0 && !lacksIndex;
     }
 
-    private String eraseOrRetire(CartridgeRecord checked, NeededMembers members, ReadBack readBack) throws IOException {
+    private String eraseOrRetire(CartridgeRecord checked, NeededMembers members, ReadBack readBack)
+            throws FsException, IOException {
         Label label = checked.label();
-        CartridgeRecord record = Cartridges.record(job, label);
+        CartridgeRecord record = data.cartridges().require(label);
         if (retire
                 || !checked.isTrusted()
                 || !record.isTrusted()
@@ -301,7 +302,7 @@ public final class Repack {
                                     + "; 'scoutfs tape label --force' would use it again");
         }
         CartridgeGate gate = new CartridgeGate(job, label, readBack);
-        try (CartridgeTurns turns = Cartridges.turns(job, label)) {
+        try (CartridgeTurns turns = job.turns(label)) {
             // The catalog is read before a drive is taken.
             gate.requireUnwanted();
             Mount mount = turns.mount();

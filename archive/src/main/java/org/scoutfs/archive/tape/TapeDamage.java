@@ -29,7 +29,7 @@ public final class TapeDamage {
      * or a later data version already has a note.
      */
     public static void note(ArchiveStore store, TapePiece piece, DamagedObjectException why) throws IOException {
-        Address origin = Objects.requireNonNullElse(piece.member().origin(), piece.address());
+        Address origin = piece.origin();
         List<TapePiece> pieces = TapeStores.data(store).pieces(origin);
         if (pieces.stream().noneMatch(other -> other.address().equals(piece.address()))) {
             return;
@@ -37,8 +37,7 @@ public final class TapeDamage {
         SourceFile file = piece.member().file();
         CopyLocation other = locationOf(store.damage().get(file.inode()));
         if (other == null || other.name().version() <= file.dataVersion()) {
-            CopyLocation location =
-                    new TapeObject(pieces.stream().map(TapePiece::member).toList()).location(origin);
+            CopyLocation location = TapeObject.of(pieces).location(origin);
             store.damage()
                     .add(new DamageNotes.Note(
                             file.inode(), location.toString(), "/" + file.path() + ": " + why.getMessage()));

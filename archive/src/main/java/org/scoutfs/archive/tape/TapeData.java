@@ -34,7 +34,6 @@ public final class TapeData {
     /** The number of indexes that are cached. Each takes up to about 15 MB. */
     private static final int CACHED_INDEXES = 6;
 
-    private final ReadOrders readOrders = new ReadOrders();
     private final ObjectStorage storage;
     private final long storeId;
     private final CartridgeRecords cartridges;
@@ -73,10 +72,6 @@ public final class TapeData {
     /** Reads the settings from the storage; they are not cached. */
     public TapeSettings settings() throws IOException {
         return TapeSettings.read(storage);
-    }
-
-    public ReadOrders readOrders() {
-        return readOrders;
     }
 
     public CartridgeRecords cartridges() {
@@ -203,10 +198,15 @@ public final class TapeData {
         return tarFile == null ? CartridgeRecord.of(label).last() : tarFile.location();
     }
 
+    /** Returns the address of the tar file that an index lists, or null if the object has another name. */
+    static @Nullable Address addressOf(ObjectStorage.Info index) {
+        return Address.parse(index.name().substring(INDEX_PREFIX.length()) + "@0");
+    }
+
     private List<Address> indexed(String barcode) throws IOException {
         List<Address> all = new ArrayList<>();
         storage.forEach(INDEX_PREFIX + barcode + "/", object -> {
-            Address index = Address.parse(object.name().substring(INDEX_PREFIX.length()) + "@0");
+            Address index = addressOf(object);
             return index == null || all.add(index);
         });
         return all;
@@ -239,19 +239,53 @@ public final class TapeData {
         storage.delete(List.of(INDEX_PREFIX + index.tarFileName()));
     }
 
-    /** Returns the Unix time at which the first tar file of a cartridge was recorded, or 0 if that is not known. */
-    long firstWrittenSeconds(Label label) throws IOException {
-        ObjectStorage.Info index = storage.info(INDEX_PREFIX + address(label, 1).tarFileName());
-        return index == null ? 0 : index.modifiedSeconds();
+    /** Returns the Unix time at which a tar file was recorded, or {@code unknown} if it has no index. */
+    long recordedSeconds(Label label, int fileNumber, long unknown) throws IOException {
+        ObjectStorage.Info index =
+                storage.info(INDEX_PREFIX + address(label, fileNumber).tarFileName());
+        return index == null ? unknown : index.modifiedSeconds();
     }
 
-    private static Address address(Label label, int fileNumber) {
+    /** Returns the address at which a tape file begins. */
+    public static Address address(Label label, int fileNumber) {
         return new Address(label.barcode(), label.labelling(), fileNumber, 0);
     }
 
     /** Returns a tar file of a cartridge, or null if its index is missing or damaged. */
     public @Nullable TarFile tarFile(Label label, int fileNumber) throws IOException {
         return tarFile(address(label, fileNumber));
+    }
+
+    /** Returns the members of a tar file that are not void, or null if its index is missing or damaged. */
+    public @Nullable List<TapePiece> members(Label label, int fileNumber) throws IOException {
+        TarFile tarFile = tarFile(label, fileNumber);
+        return tarFile == null
+                ? null
+                : tarFile.members().stream()
+                        .filter(member -> !member.isVoid())
+                        .map(member -> new TapePiece(
+                                Address.of(label, tarFile.location(), member.offset()), tarFile.location(), member))
+                        .toList();
+    }
+
+    /** Returns the members of a tar file as far as the store knows them. */
+    List<TapePiece> knownMembers(Label label, int fileNumber) throws IOException {
+        return Objects.requireNonNullElse(members(label, fileNumber), List.of());
+    }
+
+    /** Returns the members with the bytes of a piece on other cartridges, the best first. */
+    List<TapePiece> copiesOf(TapePiece piece) throws IOException {
+        Member member = piece.member();
+        List<TapePiece> copies = new ArrayList<>();
+        for (Address address : locate(piece.origin(), member.piece())) {
+            TapePiece copy = address.barcode().equals(piece.address().barcode())
+                    ? null
+                    : pieceAt(address, piece.origin(), member.piece());
+            if (copy != null && copy.member().parts().equals(member.parts())) {
+                copies.add(copy);
+            }
+        }
+        return copies;
     }
 
     /** Returns the tar file that contains an address, or null if its index is missing or damaged. */

@@ -21,9 +21,7 @@ public final class TapeKind implements LayoutKind, Sweeper, Outlook {
 
     @Override
     public void sweep(Sweeper.Job job) throws FsException, IOException {
-        try (TapeSweep tapes = new TapeSweep(job)) {
-            tapes.run();
-        }
+        TapeSweep.run(job);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
@@ -34,6 +35,9 @@ public final class TapeLayout implements Layout {
      * Whether recalls ask the agent of the volume that owns the store to fetch their copies from tape, as in a drill.
      */
     private volatile boolean throughOwner;
+
+    /** Takes the orders to read cartridges back, if this process has the drives. */
+    private volatile Predicate<List<String>> readBack = _ -> false;
 
     private record Copy(List<TapePiece> pieces, TapeObject object) {}
 
@@ -138,8 +142,7 @@ public final class TapeLayout implements Layout {
                     + " store lacks its index, which 'scoutfs archive verify --cartridge' reads from the"
                     + " cartridge");
         }
-        TapeObject object =
-                new TapeObject(pieces.stream().map(TapePiece::member).toList());
+        TapeObject object = TapeObject.of(pieces);
         if (!object.name().equals(place.name())) {
             throw new DamagedObjectException("object " + where(place) + " has different contents than its record says");
         }
@@ -247,7 +250,11 @@ public final class TapeLayout implements Layout {
 
     @Override
     public boolean orderReadBack(List<String> media) {
-        return data.readOrders().add(media);
+        return readBack.test(media);
+    }
+
+    void readBackWith(Predicate<List<String>> reader) {
+        readBack = reader;
     }
 
     @Override

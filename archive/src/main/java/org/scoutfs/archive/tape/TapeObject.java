@@ -36,9 +36,16 @@ public final class TapeObject {
 
     /** Returns the location to put into the file's record. It stays valid when the pieces are moved. */
     public CopyLocation location(Address origin) {
+        return location(name(), origin, contentBytes);
+    }
+
+    static CopyLocation location(ObjectName name, Address origin, long bytes) {
         return new CopyLocation(
-                name(),
-                new CopyLocation.Part(TapeData.INDEX_PREFIX + origin.tarFileName(), origin.offset(), contentBytes));
+                name, new CopyLocation.Part(TapeData.INDEX_PREFIX + origin.tarFileName(), origin.offset(), bytes));
+    }
+
+    static TapeObject of(List<TapePiece> pieces) {
+        return new TapeObject(pieces.stream().map(TapePiece::member).toList());
     }
 
     /** Returns the address where the first piece of a copy was first written, or null if the copy is not on tape. */

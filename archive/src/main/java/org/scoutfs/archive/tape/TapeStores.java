@@ -29,20 +29,12 @@ public final class TapeStores {
         return store.open(location, at -> layout(store).open(at, reader));
     }
 
-    /**
-     * Sets whether recalls ask the agent that holds the store's lock to fetch their copies from tape. The recalls of a
-     * drill must do so.
-     */
-    public static void readThroughOwner(ArchiveStore store, boolean on) {
-        layout(store).readThroughOwner(on);
-    }
-
     /** Returns a 'scoutfs tape' command for the store at a location, in quotes, as messages advise it. */
     public static String command(String name, String location, String arguments) {
         return "'scoutfs tape " + name + " --store " + ShownText.asArgument(location) + " " + arguments + "'";
     }
 
-    private static TapeLayout layout(ArchiveStore store) {
+    static TapeLayout layout(ArchiveStore store) {
         if (store.layout() instanceof TapeLayout layout) {
             return layout;
         }

@@ -31,9 +31,9 @@ import org.scoutfs.host.Host;
 import org.scoutfs.tape.library.Library;
 
 /**
- * The work of an agent's session at the drives of its host. An {@code archive-tape} thread writes for each store,
- * {@code archive-jobs} runs the store's jobs, and {@code archive-recalls} starts the reading of cartridges. The devices
- * are open only while this agent is responsible for them.
+ * The work of an agent's session at the drives of its host. For each store, the loop {@code archive-tape} writes, and
+ * {@code archive-jobs} starts the jobs. One loop {@code archive-drives} gives free drives to recalls and further
+ * writers. The devices are open only while this agent is responsible for them.
  */
 public final class TapeWork implements Devices {
     private static final long POLL_MS = 1000;
@@ -42,7 +42,7 @@ public final class TapeWork implements Devices {
      * The time between two polls of the stores that other processes serve. It is long, because bucket requests cost
      * money.
      */
-    private static final long OTHERS_MS = 30_000;
+    private static final long OTHERS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Staging staging;
     private final List<ArchiveStore> stores;
@@ -68,6 +68,8 @@ public final class TapeWork implements Devices {
 
     /** The number of times that the recalls were polled and none was in progress. */
     private final AtomicLong idlePolls = new AtomicLong();
+
+    private long refreshedNanos;
 
     private record Writer(
             ArchiveStore store,
@@ -102,23 +104,20 @@ public final class TapeWork implements Devices {
         return store.fsid() != staging.volume().fsid();
     }
 
-    /**
-     * Picks up the changes that other processes have made to the stores that this agent does not write. Returns the
-     * milliseconds until the next call.
-     */
-    private long refreshOtherStores() throws IOException {
+    /** Picks up the changes that other processes have made to the stores that this agent does not write. */
+    private void refreshOtherStores() throws IOException {
+        refreshedNanos = host.clock().nanoTime();
         for (ArchiveStore store :
                 stores.stream().filter(TapeStores::isTapeStore).toList()) {
             if (belongsToOtherVolume(store)) {
                 boolean served = store.isLocked();
-                TapeStores.readThroughOwner(store, served);
+                TapeStores.layout(store).readThroughOwner(served);
                 boolean _ = served ? servedByOwner.add(store) : servedByOwner.remove(store);
             }
             if (belongsToOtherVolume(store) || !libraries.has(store)) {
                 store.layout().dropCaches();
             }
         }
-        return OTHERS_MS;
     }
 
     /** Returns the factory that gives an agent access to the drives of a host. */
@@ -192,14 +191,18 @@ public final class TapeWork implements Devices {
         kinds.put(JobKinds.WRITE, job -> own.writeNow(job::print, job::progress, job::isStopped));
         JobSite site = new JobSite(stores, libraries, host, staging, kinds, log::info);
         BooleanSupplier ending = () -> threads.isEnding() || !held.getAsBoolean();
-        writers.add(new Writer(
-                store,
-                held,
-                own,
-                new JobRunner(site, store, ending),
-                new NewCopiesReader(store, libraries, host.clock(), log, ending),
-                new LibraryWatch(store, host.clock())));
-        return writers.getLast().copies;
+        JobRunner jobs = new JobRunner(site, store, ending, job -> threads.start(JobRunner.THREAD, job::run));
+        NewCopiesReader readBack = new NewCopiesReader(store, libraries, host.clock(), log, ending);
+        if (!once) {
+            TapeStores.layout(store).readBackWith(readBack::order);
+            jobs.add(readBack, "cannot read back new copies on tape", log::problem);
+            jobs.add(
+                    new Fetcher(site, store, ending),
+                    "cannot fetch earlier files from tape, will try again",
+                    log::problem);
+        }
+        writers.add(new Writer(store, held, own, jobs, readBack, new LibraryWatch(store, host.clock())));
+        return own;
     }
 
     private @Nullable Writer writerOf(ArchiveStore store) {
@@ -225,41 +228,29 @@ public final class TapeWork implements Devices {
         for (Writer writer : writers) {
             AtomicReference<@Nullable Library> opened = new AtomicReference<>();
             threads.loop("archive-tape", "cannot write to tape, will try again", () -> write(writer, opened));
-            threads.loop("archive-writers", "cannot start an additional tape writer", () -> {
-                writer.copies.addWriter(
-                        work -> threads.start("archive-tape", work::run), () -> threads.isEnding() || !writer.isHeld());
-                return pollMs;
-            });
             if (!once) {
                 threads.loop("archive-jobs", "cannot poll for tape jobs, will try again", () -> {
                     writer.jobs.poll();
                     return pollMs;
                 });
-                threads.loop("archive-read-back", "cannot read back new copies on tape", () -> {
-                    writer.readBack.poll();
-                    return pollMs;
-                });
-                threads.start("archive-jobs-end", () -> awaitJobs(writer));
-                Fetcher fetcher = new Fetcher(
-                        writer.store, libraries, staging.clock(), () -> threads.isEnding() || !writer.isHeld());
-                threads.loop("archive-fetch", "cannot fetch earlier files from tape, will try again", () -> {
-                    if (writer.isHeld()) {
-                        fetcher.poll();
-                    }
-                    return fetcher.pauseMs();
-                });
             }
         }
-        if (hasDrives) {
-            threads.loop("archive-recalls", "cannot stage from tape, will try again", this::recall);
+        threads.loop("archive-drives", "cannot give work to the tape drives, will try again", this::dispatch);
+    }
+
+    private long dispatch() throws FsException, IOException {
+        if (!once && host.clock().nanoTime() - refreshedNanos >= OTHERS_NANOS) {
+            refreshOtherStores();
         }
-        if (!once
-                && stores.stream()
-                        .anyMatch(store -> TapeStores.isTapeStore(store)
-                                && (belongsToOtherVolume(store) || !libraries.has(store)))) {
-            threads.loop(
-                    "archive-tape-others", "cannot check which agent serves a tape store", this::refreshOtherStores);
+        if (!hasDrives) {
+            return TimeUnit.NANOSECONDS.toMillis(OTHERS_NANOS);
         }
+        recall();
+        for (Writer writer : writers) {
+            writer.copies.addWriter(
+                    work -> threads.start("archive-tape", work::run), () -> threads.isEnding() || !writer.isHeld());
+        }
+        return pollMs;
     }
 
     /**
@@ -314,18 +305,7 @@ public final class TapeWork implements Devices {
         }
     }
 
-    /**
-     * Waits until the session ends and all jobs have ended. The session waits for this thread, and thereby for the
-     * final reports of the jobs.
-     */
-    private void awaitJobs(Writer writer) throws InterruptedException {
-        threads.pause(Long.MAX_VALUE);
-        while (!writer.jobs.isIdle()) {
-            staging.clock().sleep(TimeUnit.MILLISECONDS.toNanos(pollMs));
-        }
-    }
-
-    private long recall() throws FsException, IOException {
+    private void recall() throws FsException, IOException {
         boolean busy = false;
         try {
             busy = recalls.poll();
@@ -337,7 +317,6 @@ public final class TapeWork implements Devices {
                     && !libraries.isCartridgeWanted()) {
                 libraries.closeDevices();
             }
-            return pollMs;
         } finally {
             if (!busy) {
                 idlePolls.incrementAndGet();
@@ -347,7 +326,7 @@ public final class TapeWork implements Devices {
     }
 
     private boolean mayWrite(Writer writer) {
-        return writer.isHeld() || writer.copies.isWriting() || !writer.jobs.isIdle() || writer.readBack.isReading();
+        return writer.isHeld() || writer.copies.isWriting() || !writer.jobs.isIdle();
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class UnreadCartridges {
                 // The cartridge may have been labelled long before its first tar file was written.
                 seconds = record.verifiedSeconds() > 0
                         ? seconds
-                        : Math.max(seconds, data.firstWrittenSeconds(record.label()));
+                        : Math.max(seconds, data.recordedSeconds(record.label(), 1, 0));
                 oldest = oldest == null || seconds < oldest.seconds()
                         ? new UnreadMedium(record.barcode(), seconds)
                         : oldest;

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.scoutfs.archive.tape.CartridgeRecord.State;
+import org.scoutfs.error.Counted;
+import org.scoutfs.tape.cartridge.Cartridge;
 import org.scoutfs.tape.cartridge.Label;
+import org.scoutfs.tape.library.Mount;
 
 /**
  * Records the tar files of a cartridge that a store does not know. The cartridge stays {@link State#UNSEEN} until the
@@ -50,5 +53,39 @@ public final class UnseenCartridge {
             data.cartridges().put(before);
         }
         return before;
+    }
+
+    /**
+     * Checks whether a cartridge has a later label than its record, which means that the warm place has gone back in
+     * time. If so, records that label and its tar files.
+     *
+     * @param evenIfEmpty whether to accept an empty cartridge too, although a killed repack may have relabelled it
+     * @return whether the record was replaced
+     */
+    static boolean adoptLaterLabel(JobContext job, CartridgeTurns known, boolean evenIfEmpty) throws IOException {
+        Label old = known.label();
+        Mount mount = known.mount();
+        Cartridge found;
+        try {
+            found = Cartridge.open(mount.drive(), old.store());
+            if (!Relabelling.isSuccessor(found.label(), old) || !evenIfEmpty && found.isEmpty()) {
+                return false;
+            }
+        } catch (IOException e) {
+            if (!CartridgeReader.isDamage(e)) {
+                mount.failed(e);
+                throw e;
+            }
+            // The scan will get this error again, and decide whether the drive or the cartridge is at fault.
+            return false;
+        }
+        known.close();
+        try (CartridgeTurns turns = job.turns(found.label())) {
+            CartridgeRecord read = scan(job.data(), turns, true, job::progress);
+            job.print(old.barcode() + ": it was labelled anew, and its "
+                    + Counted.of(read.last().fileNumber(), "archive is", "archives are")
+                    + " now recorded. The warm place has gone back in time: run 'scoutfs tape rebuild --all'");
+        }
+        return true;
     }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.backend.OrderedRequests;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -39,9 +40,9 @@ import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 
 /**
- * The only way to delete states, segments and contents from a directory or a bucket. An object with contents stays if
- * the {@link Witness} has a claim to a version in it, or it is younger than the cut-off, unless a reader would find a
- * sound copy without it. Not thread-safe.
+ * The only way to delete states, segments and contents from a directory or a bucket, and to learn whether a cartridge
+ * may be erased. An object with contents stays if the {@link Witness} has a claim to a version in it, or it is younger
+ * than the cut-off, unless a reader would find a sound copy without it. Not thread-safe.
  */
 public final class Gate {
     /** The other copies for this many doubts are read together, so that neighbours in a pack share a request. */
@@ -115,7 +116,7 @@ public final class Gate {
     private boolean mayGo(String name) throws FsException, IOException {
         CatalogState state = CatalogState.parse(name);
         if (state != null && !witness.mayGo(state)) {
-            alert(name, "it has a moment of the past that is to be kept");
+            alert(Storages.where(store.location(), name), "it has a moment of the past that is to be kept");
             return false;
         }
         if (name.startsWith(Segment.FOLDER)) {
@@ -123,6 +124,63 @@ public final class Gate {
             return !namedSegments.contains(name);
         }
         return true;
+    }
+
+    /**
+     * Returns those copies that have to stay, of some that are on a medium which is to be erased as a whole. Another
+     * copy of the same version counts if the store's indexes have all of it. Its own medium is examined before that is
+     * erased.
+     *
+     * @param seconds the Unix time at which the store got these copies
+     */
+    public Set<CopyLocation> wantedOn(String medium, long seconds, List<CopyLocation> copies)
+            throws FsException, IOException {
+        Map<Version, List<Claim>> claims = claims(copies);
+        Set<CopyLocation> wanted = new HashSet<>(seconds > witness.cutOff(store.id()) ? copies : List.of());
+        boolean reported = false;
+        for (CopyLocation copy : copies) {
+            for (Claim claim : Objects.requireNonNull(claims.get(Version.of(copy.name())))) {
+                if (!isServedElsewhere(claim, copy)) {
+                    wanted.add(copy);
+                    if (claim.isSure() && !reported) {
+                        reported = true;
+                        alert(medium, describe(copy, claim));
+                    }
+                }
+            }
+        }
+        return wanted;
+    }
+
+    private boolean isServedElsewhere(Claim claim, CopyLocation copy) throws IOException {
+        for (ArchiveRecord record : claim.records()) {
+            if (record.store() == store.id() && !isSame(record.location(), copy) && isListed(record.location())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether two copies begin at the same address. */
+    static boolean isSame(CopyLocation one, CopyLocation other) {
+        return one.object().equals(other.object())
+                && one.in() != null
+                && other.in() != null
+                && one.in().offset() == other.in().offset();
+    }
+
+    /** Returns whether the store's indexes are known to have all of a copy. */
+    boolean isListed(CopyLocation copy) throws IOException {
+        try {
+            return !store.isMissing(copy);
+        } catch (ObjectException e) {
+            return false;
+        }
+    }
+
+    private Map<Version, List<Claim>> claims(List<CopyLocation> copies) throws FsException, IOException {
+        return witness.claims(
+                store.id(), copies.stream().map(copy -> Version.of(copy.name())).toList(), asksStates);
     }
 
     /** Deletes objects that the last {@link #examine} has returned. */
@@ -142,9 +200,19 @@ public final class Gate {
         }
     }
 
-    private void alert(String object, String why) {
+    /** Raises the alert for something that was about to be destroyed although it is wanted. */
+    private void alert(String what, String why) {
         disagreed = true;
-        alerts.accept(Witness.alert(store, Storages.where(store.location(), object), why));
+        String text = what + " was about to be destroyed, and is kept: " + why
+                + ". Run 'scoutfs archive verify --all --repair', and prune again; if this repeats, report it as a bug";
+        store.damage().set(DamageNotes.DISAGREEMENT, text);
+        alerts.accept(text);
+    }
+
+    private static String describe(CopyLocation copy, Claim claim) {
+        return claim.who() + " still wants version "
+                + Long.toUnsignedString(copy.name().version()) + " of inode "
+                + Long.toUnsignedString(copy.name().ino()) + ", which has no other sound copy in this store";
     }
 
     /** Returns what an object says that it holds; nothing if it is a pack whose index is cold or damaged. */
@@ -170,8 +238,7 @@ public final class Gate {
 
     private List<Doubt> doubtsAbout(ObjectStorage.Info object, List<CopyLocation> copies, Set<String> doomed)
             throws FsException, IOException {
-        Map<Version, List<Claim>> claims = witness.claims(
-                store.id(), copies.stream().map(copy -> Version.of(copy.name())).toList(), asksStates);
+        Map<Version, List<Claim>> claims = claims(copies);
         List<Doubt> doubts = new ArrayList<>();
         for (CopyLocation copy : copies) {
             List<Claim> all = new ArrayList<>(Objects.requireNonNull(claims.get(Version.of(copy.name()))));
@@ -200,7 +267,7 @@ public final class Gate {
             if (Collections.disjoint(doubt.others, sound)) {
                 passed.remove(doubt.object);
                 if (doubt.claim.isSure() && reported.add(doubt.object)) {
-                    alert(doubt.object, Witness.describe(Version.of(doubt.held.name()), doubt.claim));
+                    alert(Storages.where(store.location(), doubt.object), describe(doubt.held, doubt.claim));
                 }
             }
         }

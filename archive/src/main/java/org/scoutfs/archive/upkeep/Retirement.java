@@ -12,14 +12,11 @@ import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.catalog.CatalogCopier;
-import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Role;
 import org.scoutfs.archive.hosts.Roster;
 import org.scoutfs.archive.past.Handover;
-import org.scoutfs.archive.rules.FileStatuses;
 import org.scoutfs.archive.store.AgentStatuses;
-import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
@@ -33,13 +30,11 @@ import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.store.Table;
 import org.scoutfs.archive.store.Timeouts;
-import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.upkeep.Promise.Duty;
 import org.scoutfs.archive.upkeep.Rows.Row;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
-import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
@@ -289,7 +284,7 @@ public final class Retirement {
 
     private void setStoreState(KnownStore.State state) throws FsException, IOException {
         long now = context.nowSeconds();
-        long usedSeconds = usedSince(now);
+
         ArchiveSettings.change(volume, clock, present -> {
             requireActiveHeir(present);
             ArchiveSettings next = present;
@@ -301,9 +296,7 @@ public final class Retirement {
                                 "the store " + known.shown()
                                         + " was taken back into use meanwhile, so it is not retired");
                     }
-                    KnownStore changed = known.withState(state, now).withHeir(heir.id());
-                    next = next.with(changed);
-                    next = known.state() == KnownStore.State.ACTIVE ? next.withReplaced(changed, usedSeconds) : next;
+                    next = next.with(known.withState(state, now).withHeir(heir.id()));
                 } else if (known.heir() == store.id() && state == KnownStore.State.RETIRED) {
                     next = next.with(known.withHeir(heir.id()));
                 }
@@ -311,22 +304,6 @@ public final class Retirement {
             return next;
         });
         context.stores().writeSettings(volume, log);
-    }
-
-    /** Returns the earliest known Unix time at which the store was in use. Prune may have removed its first states. */
-    private long usedSince(long now) throws FsException, IOException {
-        long since = now;
-        for (CatalogState state : store.catalog(context.stores().host()).allStates()) {
-            since = state.history().store() == store.id() ? Math.min(since, state.unixSeconds()) : since;
-        }
-        VerifyState verified = VerifyState.read(store.storage());
-        since = verified == null ? since : Math.min(since, verified.firstSeconds());
-        List<Long> oldest = new ChangeIndex(volume, ChangeIndex.START).nextInos();
-        for (FileFacts file : new FileStatuses(context).facts(oldest, (_, _) -> {})) {
-            ArchiveRecord record = ArchiveRecord.of(file, store);
-            since = record == null ? since : Math.min(since, record.archivedSeconds());
-        }
-        return since;
     }
 
     private void requireActiveHeir(ArchiveSettings present) throws FsException {

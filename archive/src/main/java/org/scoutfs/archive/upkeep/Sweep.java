@@ -16,7 +16,6 @@ import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.Segment;
 import org.scoutfs.archive.hosts.ArchiveContext;
-import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FormerVersions;
@@ -408,25 +407,29 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     }
 
     @Override
-    public List<ArchiveRecord> wanted(long ino, long version) throws IOException {
-        return join.wantsOf(new ObjectName(ino, version, "")).stream()
-                .map(Want::record)
-                .toList();
-    }
-
-    @Override
-    public boolean isInDoubt(long ino, long version) throws FsException, IOException {
-        Witness.Version asked = new Witness.Version(ino, version);
+    public boolean isWanted(CopyLocation copy) throws FsException, IOException {
+        List<Want> wants = join.wantsOf(copy.name());
+        for (Want want : wants) {
+            CopyLocation at = join.locate(want);
+            // If a record leads nowhere, any copy of its version may be the only one that is left.
+            if (at != null && (Gate.isSame(at, copy) || !gate.isListed(at))) {
+                return true;
+            }
+        }
+        if (join.mayBeOnly(copy, wants)) {
+            return true;
+        }
+        Witness.Version asked = Witness.Version.of(copy.name());
         return plan.witness().claims(store.id(), List.of(asked), true).getOrDefault(asked, List.of()).stream()
                 .anyMatch(claim -> claim.records().isEmpty());
     }
 
     @Override
-    public boolean condemn(String name, long bytes) throws IOException {
+    public boolean condemn(String name, long copies, long bytes) throws IOException {
         if (options.now() || condemned.isDue(name)) {
             return true;
         }
-        condemned.add(name, 0, 1, bytes);
+        condemned.add(name, 0, copies, bytes);
         return false;
     }
 
@@ -455,8 +458,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         context.log().problem(text);
     }
 
-    @Override
-    public void line(String text) {
+    private void line(String text) {
         context.log().plain(text);
     }
 

@@ -1,14 +1,16 @@
 package org.scoutfs.archive.upkeep;
 
 import java.io.IOException;
-import java.util.List;
-import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.error.FsException;
 
-/** Finds the spare copies of a kind of store that has no objects to delete, and notes them. */
+/**
+ * Lists the copies of a kind of store that has no objects to delete, and notes those that a prune gives up. They stay
+ * on their media until {@link Gate#wantedOn} lets these be erased.
+ */
 public interface Sweeper {
-    /** What a sweeper may ask of a prune. */
+    /** The decisions of a prune in one store. */
     interface Job {
         ArchiveStore store();
 
@@ -17,14 +19,11 @@ public interface Sweeper {
 
         boolean isDryRun();
 
-        /** Returns the records by which files and kept states want one version from this store. */
-        List<ArchiveRecord> wanted(long ino, long version) throws IOException;
+        /** Returns whether a file or a state wants a copy, or may come to. Its digest and its length are not needed. */
+        boolean isWanted(CopyLocation copy) throws FsException, IOException;
 
-        /** Returns whether a file or a state may come to want a version, or cannot be asked. */
-        boolean isInDoubt(long ino, long version) throws FsException, IOException;
-
-        /** Condemns a spare copy, and returns whether it has been that for long enough to be given up. */
-        boolean condemn(String name, long bytes) throws IOException;
+        /** Condemns a part of a spare copy, and returns whether that has been spare for long enough to be given up. */
+        boolean condemn(String name, long copies, long bytes) throws IOException;
 
         /** Throws if the decisions of this prune are no longer valid. */
         void check() throws FsException, IOException;
@@ -35,8 +34,6 @@ public interface Sweeper {
         void removed(String what, long copies, long bytes);
 
         void problem(String text);
-
-        void line(String text);
     }
 
     void sweep(Job job) throws FsException, IOException;

@@ -36,7 +36,6 @@ import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.CopyLocation;
-import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.ObjectName;
@@ -478,23 +477,5 @@ public final class Witness {
                 packs.add(at.object());
             }
         }
-    }
-
-    /**
-     * Raises the alert for something that was about to be destroyed although it is wanted, and returns its text.
-     *
-     * @param why words that say who wants what
-     */
-    public static String alert(ArchiveStore store, String what, String why) {
-        String text = what + " was about to be destroyed, and is kept: " + why
-                + ". Run 'scoutfs archive verify --all --repair', and prune again; if this repeats, report it as a bug";
-        store.damage().set(DamageNotes.DISAGREEMENT, text);
-        return text;
-    }
-
-    /** Returns the words for an {@link #alert} about a version. */
-    public static String describe(Version version, Claim claim) {
-        return claim.who + " still wants version " + Long.toUnsignedString(version.number) + " of inode "
-                + Long.toUnsignedString(version.ino) + ", which has no other sound copy in this store";
     }
 }

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.tape.CartridgeRecord;
 import org.scoutfs.archive.tape.CartridgeRecords;
+import org.scoutfs.archive.tape.CartridgeUse;
 import org.scoutfs.archive.tape.LabelJob;
 import org.scoutfs.archive.tape.LibraryJobs;
-import org.scoutfs.archive.tape.Losses;
 import org.scoutfs.host.HostThreads;
 import org.scoutfs.tape.sim.SimulatedCartridge;
 import org.scoutfs.tape.sim.SimulatedDrive;
@@ -181,7 +181,7 @@ final class TapeOperator {
         if (record == null || record.state() == CartridgeRecord.State.LOST) {
             room.asked.remove(barcode);
         } else {
-            run(store, Losses.LOSE, List.of(barcode), Event.CARTRIDGE_GIVEN_UP);
+            run(store, CartridgeUse.LOSE, List.of(barcode), Event.CARTRIDGE_GIVEN_UP);
         }
     }
 }

@@ -10,9 +10,9 @@ import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.tape.CartridgeCheck;
 import org.scoutfs.archive.tape.CartridgeRecord;
 import org.scoutfs.archive.tape.CartridgeRecord.State;
+import org.scoutfs.archive.tape.CartridgeUse;
 import org.scoutfs.archive.tape.LabelJob;
 import org.scoutfs.archive.tape.LibraryJobs;
-import org.scoutfs.archive.tape.Losses;
 import org.scoutfs.archive.tape.Repack;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.sim.SimulatedCartridge;
@@ -51,7 +51,7 @@ final class TapeRepair {
         run(LibraryJobs.IMPORT, List.of());
         for (String barcode : barcodes) {
             boolean lost = !room.cartridges.containsKey(barcode);
-            run(lost ? Losses.LOSE : CartridgeCheck.KIND, List.of(barcode));
+            run(lost ? CartridgeUse.LOSE : CartridgeCheck.KIND, List.of(barcode));
             CartridgeRecord record = store.record(barcode);
             world.require(record == null || record.state().compareTo(State.SUSPECT) >= 0, "verify trusts %s", record);
             world.count(Event.CARTRIDGE_VERIFIED);

@@ -241,7 +241,7 @@ class TapeAccidentsTest {
             site.write(replaced, 0, 2000);
             site.archive();
             site.library.remove(site.cartridges.get("A0"));
-            assertThat(jobs.job(Losses.LOSE, "A0")).endsWith("ok");
+            assertThat(jobs.job(CartridgeUse.LOSE, "A0")).endsWith("ok");
             assertThat(jobs.job(Repack.KIND, "A0")).contains("is retired").endsWith("ok");
         });
     }

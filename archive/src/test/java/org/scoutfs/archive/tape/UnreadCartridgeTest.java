@@ -94,7 +94,7 @@ class UnreadCartridgeTest {
             site.library.insert(site.cartridges.get(barcode));
             assertThat(fails("label", "--force", barcode)).contains("lose --undo");
             assertThat(succeeds("rebuild", "--all")).contains(barcode + " was not read", "lose --undo");
-            assertThat(succeeds(Losses.UNDO, barcode)).contains("verify --cartridge");
+            assertThat(succeeds(CartridgeUse.FIND, barcode)).contains("verify --cartridge");
             fails("repack", barcode);
             succeeds("verify", barcode);
             assertThat(countedCopies()).isOne();
@@ -188,7 +188,7 @@ class UnreadCartridgeTest {
             assertThat(site.read(0, file)).isEqualTo("EIO");
             site.stopAgents();
             assertThat(fails("repack", "A0")).contains("takes it back");
-            assertThat(fails(Losses.UNDO, "A0")).contains("takes it back");
+            assertThat(fails(CartridgeUse.FIND, "A0")).contains("takes it back");
             assertThat(fails("label", "--force", "A0")).contains("thesis", "takes it back");
 
             assertThat(succeeds(kind, argument)).contains("is taken back");
@@ -215,7 +215,7 @@ class UnreadCartridgeTest {
             succeeds("repack", "A0", "--to=A1", "--retire");
             succeeds("lose", "A1");
             assertThat(fails("label", "--force", "A0")).contains("thesis");
-            succeeds(Losses.UNDO, "A1");
+            succeeds(CartridgeUse.FIND, "A1");
             succeeds("verify", "A1");
             succeeds("label", "--force", "A0");
             jobs.assertStaged(List.of(file));
@@ -232,7 +232,8 @@ class UnreadCartridgeTest {
                 for (int i = 0; i < states.size(); i++) {
                     record = record.with(states.get(i), (bits & (1 << i)) != 0);
                 }
-                for (String kind : List.of("lose", Losses.UNDO, "disable", "open", "close", "verify", "rebuild")) {
+                for (String kind :
+                        List.of("lose", CartridgeUse.FIND, "disable", "open", "close", "verify", "rebuild")) {
                     TapeStores.data(jobs.store()).cartridges().put(record);
                     String said = kind.equals("rebuild") ? jobs.job(kind) : jobs.job(kind, "A0");
                     assertThat(jobs.record("A0").without(State.FULL).states())
@@ -247,7 +248,7 @@ class UnreadCartridgeTest {
         boolean loads = !record.is(State.LOST) && !record.is(State.DISABLED);
         return switch (kind) {
             case "lose" -> record.with(State.LOST);
-            case Losses.UNDO ->
+            case CartridgeUse.FIND ->
                 record.is(State.LOST) ? record.without(State.LOST).with(State.SUSPECT) : record;
             case "disable" -> record.with(State.DISABLED);
             case "verify" -> loads ? record.without(State.UNSEEN).without(State.SUSPECT) : record;

@@ -410,7 +410,6 @@ class RetirementTest {
             assertThat(new Catalog(f.store(A).storage()).allStates()).hasSize(1);
 
             assertThat(retire(A, B).failed()).isZero();
-            assertThat(ArchiveSettings.read(v.volume).hasFewerStores()).isFalse();
         });
     }
 

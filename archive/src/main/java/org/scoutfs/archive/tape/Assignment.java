@@ -3,7 +3,6 @@ package org.scoutfs.archive.tape;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.scoutfs.error.Counted;
 
 /** Decides which of the stores in a library is rebuilt into which place. */
 public final class Assignment {
-    private static final int SHOWN_BARCODES = 5;
 
     private Assignment() {}
 
@@ -65,18 +63,12 @@ public final class Assignment {
         return places;
     }
 
-    /** Returns the first few barcodes in parentheses, because people know a store by its barcodes, not by its id. */
-    static String firstBarcodes(Collection<String> barcodes) {
-        return "(" + barcodes.stream().sorted().limit(SHOWN_BARCODES).collect(Collectors.joining(" "))
-                + (barcodes.size() > SHOWN_BARCODES ? " and " + (barcodes.size() - SHOWN_BARCODES) + " more)" : ")");
-    }
-
     private static String mismatch(SortedMap<String, SortedSet<String>> stores, int places) {
         if (stores.isEmpty()) {
             return "the library has no cartridge of a store that lacks a place: insert one";
         }
         String list = stores.entrySet().stream()
-                .map(store -> store.getKey() + " " + firstBarcodes(store.getValue()))
+                .map(store -> store.getKey() + " " + Rebuild.someOf(store.getValue()))
                 .collect(Collectors.joining(", "));
         return "the library has cartridges of " + Counted.of(stores.size(), "store") + ", for "
                 + Counted.of(places, "empty place") + ": " + list

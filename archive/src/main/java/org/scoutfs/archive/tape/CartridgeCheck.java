@@ -40,7 +40,7 @@ public final class CartridgeCheck {
                 ? check.due(Long.parseLong(arguments.getLast()))
                 : Barcodes.resolve(job, arguments);
         if (barcodes.isEmpty()) {
-            job.print("no cartridge is due");
+            job.line("no cartridge is due");
         }
         job.forEach(job.drives(), barcodes, "verify", check::verify);
         Staging staging = job.staging();
@@ -100,7 +100,7 @@ public final class CartridgeCheck {
                             now -> now.verified(began, !scan.hasProblems() && now.errors() == errors)
                                     .readUpTo(scan.hasProblems() ? 0 : scan.end() - 1));
             TapeDamage.removeRepaired(job);
-            job.print(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
+            job.line(barcode + ": read " + ByteSizes.humanSpaced(scan.bytes()) + "; "
                     + (scan.recorded() == 0 ? "" : "indexes made anew " + scan.recorded() + "; ")
                     + (scan.hasProblems()
                             ? "damaged files " + files + "; it is suspect: run "
@@ -123,10 +123,10 @@ public final class CartridgeCheck {
             throw new IOException("its label says " + label.barcode() + "; give it that barcode");
         }
         if (data.cartridges().takeBack(label)) {
-            job.print(barcode + UnseenCartridge.TAKEN_BACK);
+            job.line(barcode + UnseenCartridge.TAKEN_BACK);
         } else if (data.cartridges().get(barcode) == null) {
             data.cartridges().put(CartridgeRecord.of(label).with(State.UNSEEN).with(State.FULL));
-            job.print(barcode + ": its record is made anew; it is not written until 'scoutfs tape set --state open'");
+            job.line(barcode + ": its record is made anew; it is not written until 'scoutfs tape set --state open'");
         }
         return UnseenCartridge.recordOf(data, label);
     }

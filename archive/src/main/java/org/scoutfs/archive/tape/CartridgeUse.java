@@ -32,7 +32,7 @@ public final class CartridgeUse {
                     ? new IOException(now.obstacles())
                     : new BadArgumentException(now.obstacles());
         }
-        job.print(barcode
+        job.line(barcode
                 + switch (kind) {
                     case OPEN -> " is open: it is written until it is full";
                     case CLOSE ->

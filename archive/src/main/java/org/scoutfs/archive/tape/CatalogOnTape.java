@@ -190,8 +190,10 @@ public final class CatalogOnTape {
                 throw new SourceException(new InterruptedIOException("the process is ending"));
             }
             if (before == null || !before.segments().contains(segment.getKey())) {
-                ObjectContents contents = new ObjectContents(storage, segment.getKey(), segment.getValue());
-                add(writer, contents.describe(CopyFile.ofSegment(segment.getKey()), now), contents);
+                add(
+                        writer,
+                        SourceFile.ofCatalog(CopyFile.ofSegment(segment.getKey()), segment.getValue(), now),
+                        TapeContents.of(storage, segment.getKey(), segment.getValue()));
             }
             if (!maySpan && !writer.cartridge().equals(first)) {
                 return false;
@@ -204,17 +206,14 @@ public final class CatalogOnTape {
                 texts.writeBytes(other.text());
                 texts.write(0);
             }
-            ObjectContents contents = new ObjectContents(storage, directory + CopyFile.EARLIER, texts.toByteArray());
-            add(writer, contents.describe(directory + CopyFile.EARLIER, now), contents);
+            add(writer, directory + CopyFile.EARLIER, now, texts.toByteArray());
         }
         byte[] settings = settingsOfVolume();
         if (settings.length > 0) {
-            ObjectContents contents = new ObjectContents(storage, directory + CopyFile.ARCHIVE, settings);
-            add(writer, contents.describe(directory + CopyFile.ARCHIVE, now), contents);
+            add(writer, directory + CopyFile.ARCHIVE, now, settings);
         }
         for (CopyFile file : CopyFile.values()) {
-            ObjectContents contents = new ObjectContents(storage, file.in(directory), contents(file, state));
-            add(writer, contents.describe(file.in(directory), now), contents);
+            add(writer, file.in(directory), now, contents(file, state));
         }
         Label last = writer.cartridge();
         if (!maySpan && !last.equals(first)) {
@@ -350,6 +349,10 @@ public final class CatalogOnTape {
         } catch (IOException e) {
             throw new SourceException(e);
         }
+    }
+
+    private static void add(CartridgeWriter writer, String name, WallTime now, byte[] contents) throws IOException {
+        add(writer, SourceFile.ofCatalog(name, contents.length, now), TapeContents.of(contents));
     }
 
     private static void add(CartridgeWriter writer, SourceFile file, Contents contents) throws IOException {

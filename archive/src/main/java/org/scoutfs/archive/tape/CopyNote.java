@@ -1,7 +1,6 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -45,19 +44,17 @@ record CopyNote(
      * necessary.
      */
     static @Nullable CopyNote read(ObjectStorage storage, String name) throws IOException {
-        try {
-            Fields fields = Fields.decode(storage.get(name));
-            return new CopyNote(
-                    fields.number("stamp"),
-                    fields.number("seq"),
-                    fields.number("state_time"),
-                    fields.text("barcode"),
-                    HexFormat.fromHexDigitsToLong(fields.text("labelling")),
-                    new TreeSet<>(List.of(fields.text("segments").split(",", -1))),
-                    fields.has("settings") ? fields.number("settings") : 0);
-        } catch (NoSuchFileException | IllegalArgumentException e) {
-            return null;
-        }
+        Fields fields = Fields.read(storage, name);
+        return fields == null
+                ? null
+                : new CopyNote(
+                        fields.number("stamp"),
+                        fields.number("seq"),
+                        fields.number("state_time"),
+                        fields.text("barcode"),
+                        HexFormat.fromHexDigitsToLong(fields.text("labelling")),
+                        new TreeSet<>(List.of(fields.text("segments").split(",", -1))),
+                        fields.has("settings") ? fields.number("settings") : 0);
     }
 
     void write(ObjectStorage storage, String name) throws IOException {

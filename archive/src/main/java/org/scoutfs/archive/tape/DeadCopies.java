@@ -1,7 +1,6 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -75,7 +74,7 @@ public final class DeadCopies {
      * no members.
      */
     private static String sumOf(Label label) {
-        return PREFIX + Address.of(label, label.location(), 0).tarFileName();
+        return PREFIX + TapeData.address(label, 0).tarFileName();
     }
 
     /** Deletes the note about a tar file, and the total of its cartridge. */
@@ -89,11 +88,7 @@ public final class DeadCopies {
     }
 
     private @Nullable Fields read(String name) throws IOException {
-        try {
-            Fields note = Fields.decode(storage.get(name));
-            return note.text("history").equals(history) ? note : null;
-        } catch (NoSuchFileException | IllegalArgumentException e) {
-            return null;
-        }
+        Fields note = Fields.read(storage, name);
+        return note != null && note.text("history").equals(history) ? note : null;
     }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreHistory;
+import org.scoutfs.archive.upkeep.Pauses;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
@@ -20,7 +21,7 @@ import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.library.Library;
 
 /** Gives a running job its store, library and arguments, and collects its output. Thread-safe. */
-public final class JobContext {
+public final class JobContext implements Rebuild.Watch {
     /** The number of most recent lines that a report keeps. The agent's log has all lines. */
     private static final int MAX_LINES = 1000;
 
@@ -115,14 +116,9 @@ public final class JobContext {
     /**
      * Returns whether the job must stop: the user has cancelled it, the agent is stopping, or the store's lock is lost.
      */
+    @Override
     public boolean isStopped() {
         return stop.getAsBoolean();
-    }
-
-    public void throwIfStopped() throws InterruptedIOException {
-        if (isStopped()) {
-            throw new InterruptedIOException("stopped");
-        }
     }
 
     /**
@@ -136,7 +132,8 @@ public final class JobContext {
     }
 
     /** Sends a line to the command's standard output. */
-    public void print(String text) {
+    @Override
+    public void line(String text) {
         add(text, false);
     }
 
@@ -154,6 +151,7 @@ public final class JobContext {
     }
 
     /** Sets the text that says what the job is doing now, replacing the previous one. Cheap to call. */
+    @Override
     public void progress(String text) {
         progress = cut(text);
     }
@@ -240,5 +238,10 @@ public final class JobContext {
 
     CartridgeTurns turns(Label label) throws IOException {
         return new CartridgeTurns(data(), library(), label, host().clock(), this::isStopped);
+    }
+
+    /** Sleeps, and throws within a second when the job must stop. */
+    void pause(long nanos) throws InterruptedIOException {
+        Pauses.sleep(host().clock(), stop, nanos);
     }
 }

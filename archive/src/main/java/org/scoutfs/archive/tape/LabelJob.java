@@ -102,7 +102,7 @@ public final class LabelJob {
         }
         CartridgeRecord record = data.cartridges().get(barcode);
         if (library.hasRobot() && record != null && !record.isEmpty() && !record.is(State.LOST)) {
-            job.print(barcode + " is labelled already"
+            job.line(barcode + " is labelled already"
                     + (force == null
                             ? ""
                             : ", and is not erased: "
@@ -135,7 +135,7 @@ public final class LabelJob {
                     label(barcode);
                     done.incrementAndGet();
                 } catch (UnfitException | RefusedException | AbsentException | TapeException e) {
-                    job.print(barcode + " is skipped: " + Reason.of(e));
+                    job.line(barcode + " is skipped: " + Reason.of(e));
                 }
             });
             next.clear();
@@ -153,7 +153,7 @@ public final class LabelJob {
             job.progress("labelling " + barcode);
             try {
                 Cartridge own = ownOrErasable(mount, barcode);
-                job.print(barcode + (own == null ? write(mount, barcode) : recordExistingLabel(own, barcode)));
+                job.line(barcode + (own == null ? write(mount, barcode) : recordExistingLabel(own, barcode)));
             } catch (TapeException e) {
                 mount.failed(e);
                 throw e;
@@ -221,7 +221,7 @@ public final class LabelJob {
                 NamedCopies.count(job, origin -> retired == null || labellings.contains(origin.labelling()), copy -> {
                     boolean needed = !isOnTrustedCartridges(copy.origin());
                     if (needed) {
-                        job.print("cartridge " + barcode + " may have this store's last copy of " + copy.text(job));
+                        job.line("cartridge " + barcode + " may have this store's last copy of " + copy.text(job));
                     }
                     return needed;
                 });
@@ -236,7 +236,7 @@ public final class LabelJob {
                     + TapeStores.verifyCommand(job.store(), barcode)
                     + " takes it back, and 'repack' then frees it. To lose its files for good, add " + DISCARD);
         }
-        job.print(barcode + " is given up, although " + loss);
+        job.line(barcode + " is given up, although " + loss);
     }
 
     private boolean isOnTrustedCartridges(Address origin) throws IOException {

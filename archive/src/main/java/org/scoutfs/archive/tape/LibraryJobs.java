@@ -29,13 +29,13 @@ public final class LibraryJobs {
         Library library = job.library();
         job.progress("taking inventory");
         for (String barcode : library.importAll()) {
-            job.print(ShownText.of(barcode.isEmpty() ? "a cartridge without a barcode" : barcode) + " is imported");
+            job.line(ShownText.of(barcode.isEmpty() ? "a cartridge without a barcode" : barcode) + " is imported");
         }
         LibraryState state = library.state();
-        state.leftOut().forEach(job::print);
+        state.leftOut().forEach(job::line);
         state.inMailSlots()
                 .forEach(barcode -> job.problem(ShownText.of(barcode) + " stays in its mail slot: free a slot"));
-        job.print("the library has " + Counted.of(state.barcodes().size(), "cartridge"));
+        job.line("the library has " + Counted.of(state.barcodes().size(), "cartridge"));
     }
 
     /** Exports the cartridges whose barcodes are the job's arguments. */
@@ -52,7 +52,7 @@ public final class LibraryJobs {
                                 ? "; it is not a cartridge of this store"
                                 : "; it belongs to the store " + other.location();
                 library.export(barcode, job::isStopped);
-                job.print(barcode + (library.hasRobot() ? " is in a mail slot" : " is ejected") + remark);
+                job.line(barcode + (library.hasRobot() ? " is in a mail slot" : " is ejected") + remark);
             } catch (InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
@@ -68,7 +68,7 @@ public final class LibraryJobs {
     }
 
     /** Drains the drive whose serial number is the job's argument. */
-    static void drain(JobContext job) throws IOException, InterruptedException {
+    static void drain(JobContext job) throws IOException {
         String serial = drive(job, job.arguments().getFirst()).serial();
         job.libraries().setDrained(job.store(), serial, true);
         job.progress("waiting until the drive is empty");
@@ -78,12 +78,11 @@ public final class LibraryJobs {
                 job.problem("the drive gets no more work, but may still have a cartridge: " + drive.why());
                 return;
             }
-            job.throwIfStopped();
-            job.host().clock().sleep(POLL_NANOS);
+            job.pause(POLL_NANOS);
         }
-        job.print("the drive " + serial + " is drained and empty");
+        job.line("the drive " + serial + " is drained and empty");
         if (job.library().drives() == 0) {
-            job.print("no drive is left in service: nothing is written or recalled");
+            job.line("no drive is left in service: nothing is written or recalled");
         }
     }
 
@@ -106,7 +105,7 @@ public final class LibraryJobs {
             }
         }
         if (job.problems() == 0) {
-            job.print("the drive " + serial + (known != null ? " is no longer drained" : " was not drained"));
+            job.line("the drive " + serial + (known != null ? " is no longer drained" : " was not drained"));
         }
     }
 

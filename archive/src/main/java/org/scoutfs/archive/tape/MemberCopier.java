@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.catalog.InodeSet;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.upkeep.Pauses;
 import org.scoutfs.archive.upkeep.Wants;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.value.ByteSizes;
@@ -29,6 +31,7 @@ import org.scoutfs.tape.cartridge.Address;
 import org.scoutfs.tape.cartridge.Label;
 import org.scoutfs.tape.cartridge.Member;
 import org.scoutfs.tape.cartridge.TarFile;
+import org.scoutfs.tape.cartridge.Transfer;
 import org.scoutfs.tape.library.AbsentException;
 
 /**
@@ -46,9 +49,8 @@ final class MemberCopier {
     private static final int MAX_DAMAGED = 100_000;
 
     private static final int MAX_AWAITED = 100_000;
-    private static final long STOP_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long MAX_POLL_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** How long to wait for other copies without any progress. The slowest restores from cold storage take two days. */
     private static final long TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(3);
@@ -79,6 +81,12 @@ final class MemberCopier {
     private boolean newlySought;
 
     private long bytes;
+
+    /** Reads a part into the start of a buffer, and verifies its checksum. */
+    @FunctionalInterface
+    interface Source {
+        void read(Member.Part part, MemorySegment to) throws IOException;
+    }
 
     /** Copies one member, if it can. */
     @FunctionalInterface
@@ -111,8 +119,7 @@ final class MemberCopier {
                 if (!damaged.contains(piece.address())) {
                     // Loads the destination and the source together.
                     writer.cartridge();
-                    IOException why = PieceContents.copy(
-                            piece, (part, to) -> source.reader().read(piece, part, to), buffer, writer);
+                    IOException why = copy(piece, (part, to) -> source.reader().read(piece, part, to), writer);
                     if (why instanceof DamagedObjectException) {
                         damaged.add(piece.address());
                     } else if (why != null) {
@@ -139,7 +146,8 @@ final class MemberCopier {
         HostClock clock = job.host().clock();
         long since = clock.nanoTime();
 
-        for (long pause = FIRST_POLL_NANOS; ; pause = Math.min(MAX_POLL_NANOS, 2 * pause)) {
+        Pauses pauses = new Pauses(clock, job::isStopped);
+        while (true) {
             long before = confirmed;
             awaited.clear();
             pass(null, (piece, writer) -> {
@@ -163,7 +171,7 @@ final class MemberCopier {
             }
             job.progress(label.barcode() + ": waiting for " + (lacksRoom ? "room on the data device, to stage " : "")
                     + files);
-            pause(pause);
+            pauses.next();
         }
     }
 
@@ -172,7 +180,7 @@ final class MemberCopier {
         long ino = piece.member().file().inode();
         IOException why;
         try (OtherCopies others = new OtherCopies(staging, job.store(), piece.member(), earlier)) {
-            why = PieceContents.copy(piece, others, buffer, writer);
+            why = copy(piece, others, writer);
         }
         newlySought |= why instanceof DamagedObjectException && sought.add(ino);
         if (why instanceof OnTapeException) {
@@ -226,6 +234,33 @@ final class MemberCopier {
         return written;
     }
 
+    /**
+     * Adds a copy of a piece to a writer. The first part is read beforehand, so that most failures leave no void member
+     * on tape.
+     *
+     * @return why the bytes could not be read, or null if the copy was added
+     * @throws IOException if the writer fails
+     */
+    private @Nullable IOException copy(TapePiece piece, Source source, CartridgeWriter writer) throws IOException {
+        Member member = piece.member();
+        Iterator<Member.Part> parts = member.parts().iterator();
+        // The writer asks for the stored parts in order.
+        TapeContents contents = new TapeContents(_ -> {
+            Member.Part part = parts.next();
+            source.read(part, buffer);
+            return buffer.asSlice(0, member.bytesOf(part));
+        });
+        try {
+            if (parts.hasNext()) {
+                contents.load(member.parts().getFirst().number());
+            }
+        } catch (IOException e) {
+            return e;
+        }
+        Transfer transfer = Transfer.copyOf(member, piece.address(), contents);
+        return writer.add(transfer) ? null : transfer.failure().orElseThrow();
+    }
+
     /** Runs a step for each member that has no copy yet. */
     private void pass(@Nullable CartridgeTurns source, Step step) throws IOException {
         write(
@@ -258,21 +293,9 @@ final class MemberCopier {
                 if (failures == MAX_FAILURES) {
                     throw e;
                 }
-                job.print(label.barcode() + ": copying failed, will try again: " + Reason.of(e));
+                job.line(label.barcode() + ": copying failed, will try again: " + Reason.of(e));
             }
-            pause(FIRST_POLL_NANOS);
-        }
-    }
-
-    private void pause(long nanos) throws InterruptedIOException {
-        try {
-            for (long left = nanos; left > 0; left -= STOP_POLL_NANOS) {
-                job.throwIfStopped();
-                job.host().clock().sleep(STOP_POLL_NANOS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+            job.pause(RETRY_NANOS);
         }
     }
 

@@ -56,7 +56,7 @@ final class MissingCopies {
                 origin -> own.contains(origin.labelling()) || (unseen && !ofOthers.contains(origin.labelling())),
                 this::report);
         if (due > 0) {
-            job.print(cartridge.barcode() + ": the agent writes " + Counted.of(due, "file")
+            job.line(cartridge.barcode() + ": the agent writes " + Counted.of(due, "file")
                     + " to tape again, from the volume or another store");
         }
         if (count > 0) {

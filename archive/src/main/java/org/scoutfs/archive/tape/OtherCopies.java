@@ -34,7 +34,7 @@ import org.scoutfs.tape.cartridge.SourceFile;
  * using the records in the file or in the catalogs. Only the member's checksums decide whether the bytes are the right
  * ones. Not thread-safe.
  */
-final class OtherCopies implements PieceContents.Parts, AutoCloseable {
+final class OtherCopies implements MemberCopier.Source, AutoCloseable {
     private static final String NO_COPY = "no other store has a sound copy";
 
     private final Staging staging;

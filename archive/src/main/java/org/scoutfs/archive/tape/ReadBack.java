@@ -1,7 +1,6 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,13 +31,9 @@ final class ReadBack {
         this.job = job;
 
         this.source = source;
-        try {
-            Fields note = Fields.decode(job.store().storage().get(PREFIX + source.barcode()));
-            if (note.number("labelling") == source.labelling()) {
-                read.addAll(List.of(note.text("archives").split(" ", -1)));
-            }
-        } catch (NoSuchFileException | IllegalArgumentException e) {
-            // Without a valid note, all tar files are read.
+        Fields note = Fields.read(job.store().storage(), PREFIX + source.barcode());
+        if (note != null && note.number("labelling") == source.labelling()) {
+            read.addAll(List.of(note.text("archives").split(" ", -1)));
         }
     }
 
@@ -76,7 +71,7 @@ final class ReadBack {
                     read(turns, number);
                 }
             } catch (DamagedObjectException e) {
-                job.print(e.getMessage() + "; the copies on it are made again, and it should be repacked too");
+                job.line(e.getMessage() + "; the copies on it are made again, and it should be repacked too");
                 sound = false;
             } finally {
                 save();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,7 @@ public final class Rebuild {
     private static final int UNLISTED_PER_DRIVE = 50;
 
     private static final int MAX_NAMED = 20;
+    private static final int MAX_SAMPLES = 5;
 
     private final Library library;
     private final Host host;
@@ -69,7 +71,8 @@ public final class Rebuild {
 
         default void throwIfStopped() throws InterruptedIOException {
             if (isStopped()) {
-                throw new InterruptedIOException("the rebuild was stopped; the next run resumes from here");
+                throw new InterruptedIOException(
+                        "it was stopped; what was done stays, and the command can be repeated");
             }
         }
     }
@@ -256,15 +259,20 @@ public final class Rebuild {
         if (unlisted.size() <= UNLISTED_PER_DRIVE * drives) {
             next.addAll(unlisted);
         } else if (next.isEmpty()) {
-            watch.line("no catalog lists " + firstBarcodes(List.copyOf(unlisted))
+            watch.line("no catalog lists " + first(unlisted, MAX_NAMED)
                     + ", and they were not read: name those with --last that were labelled lately");
         }
         return next;
     }
 
-    private static String firstBarcodes(List<String> barcodes) {
-        return String.join(" ", barcodes.stream().limit(MAX_NAMED).toList())
-                + (barcodes.size() > MAX_NAMED ? " and " + (barcodes.size() - MAX_NAMED) + " more" : "");
+    /** Returns the first few barcodes in parentheses, because people know a store by its barcodes, not by its id. */
+    static String someOf(Collection<String> barcodes) {
+        return "(" + first(barcodes, MAX_SAMPLES) + ")";
+    }
+
+    private static String first(Collection<String> barcodes, int count) {
+        return barcodes.stream().sorted().limit(count).collect(Collectors.joining(" "))
+                + (barcodes.size() > count ? " and " + (barcodes.size() - count) + " more" : "");
     }
 
     private void scan(List<WarmPlace> places, Set<String> barcodes) throws IOException {
@@ -372,7 +380,7 @@ public final class Rebuild {
         List<CatalogState> states = catalog.states();
         watch.line(place.storage.location() + " has the store " + place.id() + " with "
                 + Counted.of(known.size(), "cartridge")
-                + (known.isEmpty() ? "" : " " + Assignment.firstBarcodes(known))
+                + (known.isEmpty() ? "" : " " + someOf(known))
                 + (inUse
                         ? "; its catalog is in use, and stays as it is"
                         : " and " + Counted.of(states.size(), "state")
@@ -385,7 +393,7 @@ public final class Rebuild {
             }
         }
         if (!unseen.isEmpty()) {
-            watch.line("not seen: " + firstBarcodes(unseen)
+            watch.line("not seen: " + first(unseen, MAX_NAMED)
                     + (scope.last().isEmpty()
                             ? ". Insert them and run 'scoutfs tape rebuild' again"
                                     + (inUse ? "" : ", best before the restore: they may have a newer state")
@@ -396,7 +404,7 @@ public final class Rebuild {
         List<String> needed = place.recent.stream().filter(unseen::contains).toList();
         if (!inUse && !scope.last().isEmpty() && !needed.isEmpty()) {
             watch.line("these were not read, and may have files that are newer than the catalog: "
-                    + firstBarcodes(needed) + ". Insert them, and repeat this before an agent runs");
+                    + first(needed, MAX_NAMED) + ". Insert them, and repeat this before an agent runs");
         }
         if (!inUse && !states.isEmpty()) {
             long fsid = ArchiveStore.openControl(place.storage, 0).fsid();

@@ -6,38 +6,18 @@ import java.util.Set;
 import org.scoutfs.error.FsException;
 
 /** The job that adds the cartridges to a store that its rebuild has not read yet. */
-public final class RebuildJob implements Rebuild.Watch {
+public final class RebuildJob {
     public static final String KIND = "rebuild";
 
-    private final JobContext job;
-
-    private RebuildJob(JobContext job) {
-        this.job = job;
-    }
+    private RebuildJob() {}
 
     public static void run(JobContext job) throws FsException, IOException {
         TapeSettings settings = job.libraries().settings(job.store());
         // Takes a new inventory, because cartridges may have been inserted a moment ago.
         Set<String> _ = job.library().inventory();
-        Rebuild rebuild =
-                new Rebuild(job.library(), job.drives(), job.host(), Scope.of(job.arguments()), new RebuildJob(job));
+        Rebuild rebuild = new Rebuild(job.library(), job.drives(), job.host(), Scope.of(job.arguments()), job);
         rebuild.noteKnownCartridges(job.stores());
         rebuild.run(List.of(WarmPlace.of(job.store())), settings.host(), settings.library());
         TapeDamage.removeRepaired(job);
-    }
-
-    @Override
-    public void line(String text) {
-        job.print(text);
-    }
-
-    @Override
-    public void progress(String text) {
-        job.progress(text);
-    }
-
-    @Override
-    public boolean isStopped() {
-        return job.isStopped();
     }
 }

@@ -135,7 +135,7 @@ public final class Repack {
                 || new MissingCopies(job, checked, !members.filesWithoutIndex().isEmpty()).areAllIndexed();
         if (!emptied || !indexed) {
             TapeDamage.removeRepaired(job);
-            job.print(barcode + ": " + copied + "is kept");
+            job.line(barcode + ": " + copied + "is kept");
             return false;
         }
         return finish(barcode, ": " + copied + eraseOrRetire(checked, members, readBack));
@@ -181,7 +181,7 @@ public final class Repack {
         }
         try (CartridgeTurns turns = job.turns(record.label())) {
             requireKnownLabel(turns);
-            new CartridgeScan(turns, record.last(), job::print, job::progress).run();
+            new CartridgeScan(turns, record.last(), job::line, job::progress).run();
         }
         return data.cartridges().require(record.label()).equals(record);
     }
@@ -209,7 +209,7 @@ public final class Repack {
             Mount mount = turns.mount();
             data.cartridges().change(label, record -> record.with(State.FULL));
             if (!Relabelling.isErased(mount, label)) {
-                new CartridgeScan(turns, data.cartridges().require(label).last(), job::print, job::progress).run();
+                new CartridgeScan(turns, data.cartridges().require(label).last(), job::line, job::progress).run();
                 // Checks the label again, because the scan may have moved to another drive, which may have been the
                 // first that could read it.
                 requireKnownLabel(turns);
@@ -324,7 +324,7 @@ public final class Repack {
         data.removeFormerTarFiles(barcode);
         ReadBack.deleteNote(store, barcode);
         TapeDamage.removeRepaired(job);
-        job.print(barcode + what);
+        job.line(barcode + what);
         return true;
     }
 }

@@ -3,7 +3,9 @@ package org.scoutfs.archive.tape;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
+import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.copy.StoreWriter;
 import org.scoutfs.archive.space.OnlineReads;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -15,24 +17,19 @@ import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.tape.cartridge.Contents;
 
-/** Supplies the bytes of a file to a cartridge writer, reading one part at a time. Not thread-safe. */
-abstract class TapeContents implements Contents {
+/** Supplies bytes to a cartridge writer, reading one part at a time. Not thread-safe. */
+class TapeContents implements Contents {
     private static final long PART = ArchiveStore.PART_BYTES;
 
-    final long size;
-
-    private final boolean summed;
-    private final MemorySegment buffer;
-    private final BooleanSupplier stop;
+    private final Parts parts;
     private MemorySegment part = MemorySegment.NULL;
     private long partNumber = -1;
 
-    /** @param buffer must have room for one part, and be aligned to blocks */
-    private TapeContents(long size, boolean summed, MemorySegment buffer, BooleanSupplier stop) {
-        this.size = size;
-        this.summed = summed;
-        this.buffer = buffer;
-        this.stop = stop;
+    /** The source of the bytes. */
+    @FunctionalInterface
+    interface Parts {
+        /** Returns the bytes of one part, which are valid until the next call. */
+        MemorySegment read(long number) throws IOException;
     }
 
     /** The file no longer has the data version that its member names. */
@@ -44,70 +41,59 @@ abstract class TapeContents implements Contents {
         }
     }
 
-    abstract MemorySegment readPart(long number, MemorySegment into) throws IOException;
+    /** Creates contents that have no holes and cannot change. */
+    TapeContents(Parts parts) {
+        this.parts = parts;
+    }
 
-    abstract long nextStored(long offset) throws IOException;
+    /** Reads a part, unless it is the one that was read last. */
+    final void load(long number) throws IOException {
+        if (partNumber != number) {
+            partNumber = -1;
+            part = parts.read(number);
+            partNumber = number;
+        }
+    }
 
     @Override
     public final int read(long offset, MemorySegment into) throws IOException {
-        if (partNumber != offset / PART) {
-            if (stop.getAsBoolean()) {
-                throw new InterruptedIOException("the agent has stopped");
-            }
-            partNumber = -1;
-            part = readPart(offset / PART, buffer);
-            partNumber = offset / PART;
-        }
+        load(offset / PART);
         long count = Math.min(into.byteSize(), part.byteSize() - offset % PART);
         MemorySegment.copy(part, offset % PART, into, 0, count);
         return (int) count;
     }
 
-    /**
-     * Returns the next offset that holds data. A file of only one part is stored even if it is a hole, so that its
-     * digest is the same as in any other store.
-     */
-    @Override
-    public final long nextData(long offset) throws IOException {
-        return size <= PART ? offset : nextStored(offset);
-    }
-
-    @Override
-    public final boolean wantsPlainSum() {
-        return summed;
-    }
-
     @Override
     public void checkUnchanged() throws IOException {}
 
-    /** Returns contents that were already read completely, at one data version. */
     static TapeContents of(byte[] contents) {
-        return new TapeContents(contents.length, true, MemorySegment.NULL, () -> false) {
-            @Override
-            MemorySegment readPart(long number, MemorySegment into) {
-                return MemorySegment.ofArray(contents);
-            }
-
-            @Override
-            long nextStored(long offset) {
-                return offset;
-            }
-        };
+        return new TapeContents(number -> MemorySegment.ofArray(contents).asSlice(number * PART));
     }
 
-    /** Returns contents that are read from a copy in another store. */
-    static TapeContents of(CopyReader object, MemorySegment buffer, BooleanSupplier stop) {
-        boolean summed = ContentsSum.isAffordable(object.size(), object.size() - object.storedBytes(), false);
-        return new TapeContents(object.size(), summed, buffer, stop) {
+    /** Returns the contents of an object that is never rewritten. */
+    static TapeContents of(ObjectStorage storage, String name, long size) {
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, PART));
+        return new TapeContents(number -> {
+            storage.read(name, number * PART, buffer.clear().limit((int) Math.min(PART, size - number * PART)));
+            return MemorySegment.ofBuffer(buffer.rewind());
+        });
+    }
+
+    /**
+     * Returns contents that are read from a copy in another store. Here and for an open file, contents of only one part
+     * are stored even if they are a hole, so that their digest is the same as in any other store.
+     */
+    static TapeContents of(CopyReader copy, MemorySegment buffer, BooleanSupplier stop) {
+        return new TapeContents(unless(stop, number -> copy.readPart(number, buffer))) {
             @Override
-            MemorySegment readPart(long number, MemorySegment into) throws IOException {
-                return object.readPart(number, into);
+            public long nextData(long offset) {
+                long next = copy.size() <= PART ? 0 : copy.nextStored(offset / PART);
+                return next >= copy.endPart() ? copy.size() : Math.max(offset, next * PART);
             }
 
             @Override
-            long nextStored(long offset) {
-                long next = object.nextStored(offset / PART);
-                return next >= object.endPart() ? size : Math.max(offset, next * PART);
+            public boolean wantsPlainSum() {
+                return ContentsSum.isAffordable(copy.size(), copy.size() - copy.storedBytes(), false);
             }
         };
     }
@@ -115,6 +101,8 @@ abstract class TapeContents implements Contents {
     /**
      * Returns contents that are read from an open file. A failure of the file becomes the cause of the IOException that
      * they throw.
+     *
+     * @param buffer must have room for one part, and be aligned to blocks
      */
     static TapeContents of(
             OnlineReads reads,
@@ -123,59 +111,71 @@ abstract class TapeContents implements Contents {
             StoreWriter.Item item,
             MemorySegment buffer,
             BooleanSupplier stop) {
-        return new TapeContents(state.size(), item.isSummed(), buffer, stop) {
-            @Override
-            MemorySegment readPart(long number, MemorySegment into) throws IOException {
-                long bytes = Math.min(PART, size - number * PART);
-                requireOnline();
-                try {
-                    if (!reads.readFully(item.ino(), file, number * PART, into, bytes)) {
-                        throw new ChangedException();
-                    }
-                } catch (FsException e) {
-                    if (e.errno() == Errno.EIO) {
-                        requireOnline();
-                    }
-                    throw new IOException(Failures.reason(e), e);
-                }
-                return into.asSlice(0, bytes);
+        Parts parts = number -> whileOnline(file, state, () -> {
+            long bytes = Math.min(PART, state.size() - number * PART);
+            if (!reads.readFully(item.ino(), file, number * PART, buffer, bytes)) {
+                throw new ChangedException();
             }
-
-            // Fails if the file was released since it was opened, because its recall may need the writer's drive.
-            private void requireOnline() throws IOException {
-                try {
-                    if (file.state().offline() > state.offline()) {
-                        throw new ChangedException();
-                    }
-                } catch (FsException e) {
-                    throw new IOException(Failures.reason(e), e);
-                }
+            return buffer.asSlice(0, bytes);
+        });
+        return new TapeContents(unless(stop, parts)) {
+            @Override
+            public long nextData(long offset) throws IOException {
+                long data = state.size() <= PART ? offset : whileOnline(file, state, () -> file.nextData(offset));
+                return data < 0 ? state.size() : data;
             }
 
             @Override
-            long nextStored(long offset) throws IOException {
-                // Checks first that the file is online, because a seek would block behind a program that waits to
-                // change the released file.
-                requireOnline();
-                try {
-                    long data = file.nextData(offset);
-                    return data < 0 ? size : data;
-                } catch (FsException e) {
-                    throw new IOException(Failures.reason(e), e);
-                }
+            public boolean wantsPlainSum() {
+                return item.isSummed();
             }
 
             @Override
             public void checkUnchanged() throws IOException {
-                try {
-                    VolumeFile.State now = file.state();
-                    if (item.unchanged() ? now.version() != state.version() : now.size() < size) {
-                        throw new ChangedException();
-                    }
-                } catch (FsException e) {
-                    throw new IOException(Failures.reason(e), e);
+                VolumeFile.State now = stateOf(file);
+                if (item.unchanged() ? now.version() != state.version() : now.size() < state.size()) {
+                    throw new ChangedException();
                 }
             }
         };
+    }
+
+    private static Parts unless(BooleanSupplier stop, Parts parts) {
+        return number -> {
+            if (stop.getAsBoolean()) {
+                throw new InterruptedIOException("the agent has stopped");
+            }
+            return parts.read(number);
+        };
+    }
+
+    @FunctionalInterface
+    private interface FileCall<T> {
+        T run() throws FsException, IOException;
+    }
+
+    /**
+     * Fails if the file was released since it was opened. Its recall may need the writer's drive, and even a seek would
+     * block behind a program that waits to change it.
+     */
+    private static <T> T whileOnline(VolumeFile file, VolumeFile.State opened, FileCall<T> call) throws IOException {
+        try {
+            if (stateOf(file).offline() <= opened.offline()) {
+                return call.run();
+            }
+        } catch (FsException e) {
+            if (e.errno() != Errno.EIO || stateOf(file).offline() <= opened.offline()) {
+                throw new IOException(Failures.reason(e), e);
+            }
+        }
+        throw new ChangedException();
+    }
+
+    private static VolumeFile.State stateOf(VolumeFile file) throws IOException {
+        try {
+            return file.state();
+        } catch (FsException e) {
+            throw new IOException(Failures.reason(e), e);
+        }
     }
 }

@@ -1,7 +1,6 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +20,7 @@ import org.scoutfs.archive.copy.StoreWriter;
 import org.scoutfs.archive.rules.FileStatus;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.upkeep.Pauses;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.common.command.Failures;
@@ -219,51 +219,41 @@ public final class TapeCopies implements StoreWriter {
      * Implements {@code scoutfs tape write}: starts a batch, and waits until all files that are now queued have their
      * results. If no file is queued, it writes the latest state of the catalog.
      */
-    public void writeNow(Consumer<String> print, Consumer<String> progress, BooleanSupplier stop)
-            throws IOException, InterruptedException {
+    public void writeNow(Consumer<String> print, Consumer<String> progress, BooleanSupplier stop) throws IOException {
         Set<Long> files = queue.makeDue();
         int count = files.size();
         notBeforeNanos = host.clock().nanoTime();
-        for (IOException before = failure; !files.isEmpty(); files.removeIf(ino -> !queue.contains(ino))) {
-            if (stop.getAsBoolean()) {
-                throw new InterruptedIOException("stopped");
-            }
-            if (!Objects.equals(failure, before)) {
-                requireProgress();
-            }
+        IOException before = failure;
+        for (; !files.isEmpty(); files.removeIf(ino -> !queue.contains(ino))) {
             progress.accept(Counted.of(files.size(), "file") + " to write");
-            host.clock().sleep(10 * POLL_NANOS);
+            pause(before, stop);
         }
-        print.accept(
-                count == 0
-                        ? "no file waits for tape; a file joins the queue when it has settled"
-                        : "wrote the batch of " + Counted.of(count, "file"));
-        if (count == 0) {
-            awaitCatalog(stop);
-            print.accept("the latest state of the catalog is on tape");
+        if (count > 0) {
+            print.accept("wrote the batch of " + Counted.of(count, "file"));
+            return;
         }
-    }
-
-    private void awaitCatalog(BooleanSupplier stop) throws IOException, InterruptedException {
+        print.accept("no file waits for tape; a file joins the queue when it has settled");
         catalog.awaited.incrementAndGet();
         try {
-            for (IOException before = failure;
-                    !catalog.isCurrent();
-                    host.clock().sleep(10 * POLL_NANOS)) {
+            while (!catalog.isCurrent()) {
                 IOException unreadable = catalog.unreadable();
-                if (stop.getAsBoolean()) {
-                    throw new InterruptedIOException("stopped");
-                }
                 if (unreadable != null) {
                     throw new IOException("the catalog is not written: " + Reason.of(unreadable), unreadable);
                 }
-                if (!Objects.equals(failure, before)) {
-                    requireProgress();
-                }
+                pause(before, stop);
             }
         } finally {
             catalog.awaited.decrementAndGet();
         }
+        print.accept("the latest state of the catalog is on tape");
+    }
+
+    /** Lets a command wait for the writer. A failure from before the command does not end that. */
+    private void pause(@Nullable IOException before, BooleanSupplier stop) throws IOException {
+        if (!Objects.equals(failure, before)) {
+            requireProgress();
+        }
+        Pauses.sleep(host.clock(), stop, 10 * POLL_NANOS);
     }
 
     /**
@@ -359,12 +349,7 @@ public final class TapeCopies implements StoreWriter {
                 catalog.write(writer, stop);
                 break;
             }
-            try {
-                host.clock().sleep(10 * POLL_NANOS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                break;
-            }
+            Pauses.sleep(host.clock(), () -> false, 10 * POLL_NANOS);
         }
         return false;
     }

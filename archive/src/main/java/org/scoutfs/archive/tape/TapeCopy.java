@@ -18,12 +18,10 @@ import org.scoutfs.tape.cartridge.TarFile;
  */
 public record TapeCopy(List<String> barcodes, boolean suspect, boolean disabled, long verifiedSeconds) {
     public static TapeCopy of(ArchiveStore store, CopyLocation location) throws IOException {
+        TapeData data = TapeStores.data(store);
         Address origin = TapeObject.origin(location);
-        List<TapePiece> pieces =
-                origin == null ? List.of() : TapeStores.data(store).pieces(origin);
-        Address unread = origin == null || !pieces.isEmpty()
-                ? null
-                : TapeStores.data(store).nextUnreadTarFile(origin);
+        List<TapePiece> pieces = origin == null ? List.of() : data.pieces(origin);
+        Address unread = origin == null || !pieces.isEmpty() ? null : data.nextUnreadTarFile(origin);
         if (unread != null) {
             return new TapeCopy(List.of(unread.barcode()), false, false, 0);
         }
@@ -32,9 +30,8 @@ public record TapeCopy(List<String> barcodes, boolean suspect, boolean disabled,
         boolean disabled = false;
         long verified = pieces.isEmpty() ? 0 : Long.MAX_VALUE;
         for (TapePiece piece : pieces) {
-            CartridgeRecord cartridge =
-                    Objects.requireNonNull(TapeStores.data(store).cartridgeOf(piece.address()));
-            TarFile tarFile = TapeStores.data(store).tarFile(piece.address());
+            CartridgeRecord cartridge = Objects.requireNonNull(data.cartridgeOf(piece.address()));
+            TarFile tarFile = data.tarFile(piece.address());
             boolean read = tarFile != null && tarFile.written().seconds() <= cartridge.verifiedSeconds();
             barcodes.add(cartridge.barcode());
             suspect |= cartridge.is(CartridgeRecord.State.SUSPECT);

@@ -84,7 +84,7 @@ public final class TapeDamage {
                 continue;
             }
             if (staging == null) {
-                job.print("some copies are sound again, but count as damaged until 'scoutfs archive verify --all' has"
+                job.line("some copies are sound again, but count as damaged until 'scoutfs archive verify --all' has"
                         + " seen them");
                 return;
             }

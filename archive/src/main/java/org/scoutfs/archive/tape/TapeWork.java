@@ -188,7 +188,7 @@ public final class TapeWork implements Devices {
     public StoreWriter writer(ArchiveStore store, FileResults files, ExecutorService copies, BooleanSupplier held) {
         TapeCopies own = new TapeCopies(store, staging, files, copies, libraries, () -> order.size() > 0, once, host);
         Map<String, TapeJob> kinds = new HashMap<>(JobKinds.ALL);
-        kinds.put(JobKinds.WRITE, job -> own.writeNow(job::print, job::progress, job::isStopped));
+        kinds.put(JobKinds.WRITE, job -> own.writeNow(job::line, job::progress, job::isStopped));
         JobSite site = new JobSite(stores, libraries, host, staging, kinds, log::info);
         BooleanSupplier ending = () -> threads.isEnding() || !held.getAsBoolean();
         JobRunner jobs = new JobRunner(site, store, ending, job -> threads.start(JobRunner.THREAD, job::run));

@@ -82,7 +82,7 @@ public final class UnseenCartridge {
         known.close();
         try (CartridgeTurns turns = job.turns(found.label())) {
             CartridgeRecord read = scan(job.data(), turns, true, job::progress);
-            job.print(old.barcode() + ": it was labelled anew, and its "
+            job.line(old.barcode() + ": it was labelled anew, and its "
                     + Counted.of(read.last().fileNumber(), "archive is", "archives are")
                     + " now recorded. The warm place has gone back in time: run 'scoutfs tape rebuild --all'");
         }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
@@ -51,8 +50,6 @@ import org.scoutfs.libc.NameText;
  * with what was noted when it was written. The agents of other hosts share the reading. Not thread-safe.
  */
 public final class CopyScan implements AutoCloseable {
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final ArchiveContext context;
     private final ArchiveStore store;
@@ -323,8 +320,9 @@ public final class CopyScan implements AutoCloseable {
                             + " in cold storage; the restores are ordered, and continue even if this command"
                             + " is stopped");
         }
-        for (long pause = FIRST_PAUSE_NANOS; isWaiting(); pause = Math.min(MAX_PAUSE_NANOS, pause + pause / 2)) {
-            Verification.pause(context, pause);
+        Pauses pauses = new Pauses(context.clock(), context.stop());
+        while (isWaiting()) {
+            pauses.next();
             examined = Set.of();
             try (Rows again = cold) {
                 cold = new Rows(join.wants);

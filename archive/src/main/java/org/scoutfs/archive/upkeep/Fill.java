@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.SortedLines;
@@ -58,9 +57,6 @@ final class Fill implements AutoCloseable {
      * The most bytes that one pass orders from cold storage or tape. Contents from tape take up room in their store.
      */
     private static final long MAX_ORDERED_BYTES = 256L << 30;
-
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final int MAX_ATTEMPTS = 10;
 
@@ -138,13 +134,16 @@ final class Fill implements AutoCloseable {
             findStrays(waiting, PackWriter.PREFIX);
             passAgain();
         }
-        for (long pause = FIRST_PAUSE_NANOS; waiting.count() > 0; ) {
+        Pauses pauses = new Pauses(context.clock(), context.stop());
+        while (waiting.count() > 0) {
             long before = waiting.count();
             context.log()
                     .progress("waiting for " + Counted.of(before, "copy", "copies") + " from cold storage or tape");
-            Verification.pause(context, pause);
+            pauses.next();
             passAgain();
-            pause = waiting.count() < before ? FIRST_PAUSE_NANOS : Math.min(MAX_PAUSE_NANOS, pause + pause / 2);
+            if (waiting.count() < before) {
+                pauses.reset();
+            }
         }
     }
 

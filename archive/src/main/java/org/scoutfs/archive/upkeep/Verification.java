@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
@@ -200,14 +199,6 @@ public final class Verification {
     static void requireRunning(ArchiveContext context) throws InterruptedIOException {
         if (context.isStopped()) {
             throw new InterruptedIOException("the process is ending");
-        }
-    }
-
-    /** Sleeps, but not beyond a stop request. */
-    static void pause(ArchiveContext context, long nanos) throws InterruptedException, InterruptedIOException {
-        for (long left = nanos; left > 0; left -= TimeUnit.SECONDS.toNanos(1)) {
-            requireRunning(context);
-            context.clock().sleep(Math.min(left, TimeUnit.SECONDS.toNanos(1)));
         }
     }
 

@@ -17,9 +17,9 @@ class JobsTest {
     private final AtomicBoolean finish = new AtomicBoolean();
 
     JobsTest() {
-        bench.kinds.put("echo", job -> job.arguments().forEach(job::print));
+        bench.kinds.put("echo", job -> job.arguments().forEach(job::line));
         bench.kinds.put("long", job -> {
-            job.print("run " + begun.incrementAndGet());
+            job.line("run " + begun.incrementAndGet());
             while (!finish.get()) {
                 job.throwIfStopped();
                 bench.pause(5);
@@ -47,7 +47,7 @@ class JobsTest {
                 job.progress("second " + second);
                 bench.pause(1);
             }
-            job.print("all done");
+            job.line("all done");
         });
         bench.run(List.of("s3://warm"), () -> {
             bench.agent();

@@ -107,10 +107,11 @@ class AppFloorsTest {
         assertThat(callers("archive.store.ArchiveStore", "deleteContents")).containsExactly("Gate");
         assertThat(callers("archive.store.CountedStorage", "deleteContents"))
                 .containsExactly("ArchiveStore", "CountedStorage");
-        assertThat(callers("archive.tape.Relabelling", "run")).containsExactly("CartridgeGate");
+        assertThat(callers("archive.tape.CartridgeGate", "relabel")).containsExactly("CartridgeGate");
+        assertThat(callers("archive.upkeep.Gate", "wantedOn")).containsExactly("CartridgeGate");
         // LabelJob writes to blank and foreign cartridges, and is the explicit way to give a retired one up.
         assertThat(callers("tape.cartridge.Cartridge", "label|labelByForce|relabel"))
-                .containsExactly("LabelJob", "Relabelling");
+                .containsExactly("CartridgeGate", "LabelJob");
     }
 
     /** Returns the classes outside of the module tape that call some methods with parameters. */

@@ -2,15 +2,14 @@ package org.scoutfs.archive.tape;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.space.Staging;
-import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.CartridgeRecord.State;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
@@ -42,29 +41,37 @@ public final class Repack {
     private static final int MAX_ROUNDS = 3;
 
     private final JobContext job;
-    private final ArchiveStore store;
+
     private final TapeData data;
 
-    private final List<String> to;
     private final boolean retire;
+    private final Predicate<String> destinations;
+    private final Label label;
+    private final NeededMembers members;
+    private final ReadBack readBack;
 
-    /** For the barcode of each source, the tar files with the copy of the catalog that replaces the source's copies. */
-    private final Map<String, List<Address>> catalogs = new ConcurrentHashMap<>();
+    /** The tar files with the copy of the catalog that replaces the source's copies. */
+    private List<Address> catalog = List.of();
 
-    private Repack(JobContext job, List<String> to, boolean retire) {
+    /** Prepares the repack of one source. */
+    private Repack(JobContext job, Label label, Predicate<String> destinations) throws IOException {
         this.job = job;
-        this.store = job.store();
-        this.data = TapeStores.data(store);
-        this.to = to;
-        this.retire = retire;
+        this.data = job.data();
+        this.retire = job.arguments().contains(RETIRE);
+        this.destinations = destinations;
+        this.label = label;
+        this.members = new NeededMembers(job, label, destinations);
+        this.readBack = new ReadBack(job, label);
     }
 
-    public static void run(JobContext job) throws IOException {
+    static void run(JobContext job) throws IOException {
         job.requireOwnCartridges();
-        List<String> to = job.arguments().stream()
+        String to = job.arguments().stream()
                 .filter(argument -> argument.startsWith(TO))
-                .map(argument -> argument.substring(TO.length()))
-                .toList();
+                .map(argument -> Pattern.quote(argument.substring(TO.length())).replace("*", "\\E.*\\Q"))
+                .collect(Collectors.joining("|"));
+        Predicate<String> allowed = Pattern.compile(to.isEmpty() ? ".*" : to, Pattern.CASE_INSENSITIVE)
+                .asMatchPredicate();
         List<String> typed = job.arguments().stream()
                 .filter(argument -> !argument.startsWith(TO) && !argument.equals(RETIRE))
                 .toList();
@@ -72,56 +79,47 @@ public final class Repack {
             if (lock == null) {
                 throw new IOException("another repack works on this store: wait until it has ended");
             }
-            new Repack(job, to, job.arguments().contains(RETIRE)).repack(Barcodes.resolve(job, typed));
+            List<String> sources = Barcodes.resolve(job, typed);
+            Set<String> occupied = new ConcurrentSkipListSet<>(sources);
+            job.forEach(Math.max(1, job.drives() / 2), sources, "repack", barcode -> {
+                job.data().clearCaches();
+                String result = job.data().cartridges().get(barcode) == null
+                                && job.data().cartridges().wasRetired(barcode)
+                        ? requireRightlyRetired(job, barcode)
+                        : new Repack(job, job.record(barcode).label(), allowed.and(other -> !occupied.contains(other)))
+                                .repack();
+                if (result != null) {
+                    job.data().removeFormerTarFiles(barcode);
+                    ReadBack.deleteNote(job.store(), barcode);
+                    TapeDamage.removeRepaired(job);
+                    job.line(barcode + result);
+                    // Once a source is free, it can be a destination for the next ones.
+                    occupied.remove(barcode);
+                }
+            });
         }
-    }
-
-    private void repack(List<String> sources) throws IOException {
-        String names = to.stream()
-                .map(name -> Pattern.quote(name).replace("*", "\\E.*\\Q"))
-                .collect(Collectors.joining("|"));
-        Predicate<String> allowed = Pattern.compile(to.isEmpty() ? ".*" : names, Pattern.CASE_INSENSITIVE)
-                .asMatchPredicate();
-        Set<String> occupied = ConcurrentHashMap.newKeySet();
-        occupied.addAll(sources);
-        job.forEach(Math.max(1, job.drives() / 2), sources, "repack", barcode -> {
-            // Once a source is free, it can be a destination for the next ones.
-            if (repack(barcode, allowed.and(other -> !occupied.contains(other)))) {
-                occupied.remove(barcode);
-            }
-        });
     }
 
     /**
-     * Repacks one cartridge.
-     *
-     * @return whether the cartridge is now free or retired
+     * Returns what follows the barcode in the line about a cartridge that is now free or retired; null if it is kept.
      */
-    private boolean repack(String barcode, Predicate<String> destinations) throws FsException, IOException {
-        data.clearCaches();
-        if (data.cartridges().get(barcode) == null && data.cartridges().wasRetired(barcode)) {
-            requireRightlyRetired(barcode);
-            return finish(barcode, " is retired");
-        }
-        CartridgeRecord before = job.record(barcode);
+    private @Nullable String repack() throws FsException, IOException {
+        CartridgeRecord before = data.cartridges().require(label);
         requireSeenOrLost(before);
 
         if (!retire && isFree(before)) {
-            return finish(barcode, " is free");
+            return " is free";
         }
-        Label label = before.label();
-        NeededMembers members = new NeededMembers(job, label, destinations);
         boolean lost = before.is(State.LOST);
         boolean copies = !members.areCopied();
         if (copies || members.hasCatalog()) {
-            requireDrivesAndDestination(copies && !lost, destinations);
+            requireDrivesAndDestination(copies && !lost);
         }
         if (!lost) {
-            closeForWriting(label);
+            closeForWriting();
         }
         MemberCopier copier = new MemberCopier(job, label, members, destinations);
-        ReadBack readBack = new ReadBack(job, label);
-        for (int round = 1; !copy(barcode, copier, members, readBack, lost); round++) {
+        for (int round = 1; !copy(copier, lost); round++) {
             if (round == MAX_ROUNDS) {
                 throw new IOException("its copies were damaged " + round + " times; check the drives");
             }
@@ -129,16 +127,16 @@ public final class Repack {
         String copied = "copied " + ByteSizes.humanSpaced(copier.bytes()) + "; it ";
         CartridgeRecord checked = data.cartridges().require(label);
         requireSeenOrLost(checked);
-        boolean emptied = isEmptied(checked, members, readBack);
+        boolean emptied = isEmptied(checked);
         // A trusted cartridge was just read to its end, so its indexes show all that it has.
         boolean indexed = checked.isTrusted()
                 || new MissingCopies(job, checked, !members.filesWithoutIndex().isEmpty()).areAllIndexed();
         if (!emptied || !indexed) {
             TapeDamage.removeRepaired(job);
-            job.line(barcode + ": " + copied + "is kept");
-            return false;
+            job.line(label.barcode() + ": " + copied + "is kept");
+            return null;
         }
-        return finish(barcode, ": " + copied + eraseOrRetire(checked, members, readBack));
+        return ": " + copied + eraseOrRetire(checked);
     }
 
     private static void requireSeenOrLost(CartridgeRecord record) throws IOException {
@@ -148,7 +146,8 @@ public final class Repack {
     }
 
     /** Throws if a retired cartridge has needed copies. A store may have retired ones that were never read. */
-    private void requireRightlyRetired(String barcode) throws IOException {
+    private static String requireRightlyRetired(JobContext job, String barcode) throws IOException {
+        TapeData data = job.data();
         if (data.cartridges().wasRetiredUnread(barcode)
                 && NamedCopies.count(
                                 job,
@@ -156,8 +155,9 @@ public final class Repack {
                                 copy -> data.pieces(copy.origin()).isEmpty())
                         > 0) {
             throw new IOException("it was retired, but files or kept states need it; put it into the library, and "
-                    + TapeStores.verifyCommand(store, barcode) + " takes it back");
+                    + TapeStores.verifyCommand(job.store(), barcode) + " takes it back");
         }
+        return " is retired";
     }
 
     /**
@@ -187,13 +187,16 @@ public final class Repack {
     }
 
     /** Checks, before anything is changed, that there are enough drives and a destination cartridge. */
-    private void requireDrivesAndDestination(boolean twoDrives, Predicate<String> destinations) throws IOException {
+    private void requireDrivesAndDestination(boolean twoDrives) throws IOException {
         if (twoDrives && job.library().drives() < 2) {
             throw new IOException("copying from one cartridge to another needs two tape drives in service");
         }
         if (data.cartridges().all().stream()
                 .noneMatch(other -> other.state() == State.OPEN && destinations.test(other.barcode()))) {
-            throw new IOException("no other cartridge with room " + (to.isEmpty() ? "is labelled" : "matches --to")
+            throw new IOException("no other cartridge with room "
+                    + (job.arguments().stream().anyMatch(argument -> argument.startsWith(TO))
+                            ? "matches --to"
+                            : "is labelled")
                     + ": label one with "
                     + TapeStores.command("label", job.store().location(), "--blank 1"));
         }
@@ -203,12 +206,12 @@ public final class Repack {
      * Closes a source for writing, while it is mounted, because a writer checks the record once it has the cartridge.
      * Also records the tar files that a killed writer may have left unrecorded.
      */
-    private void closeForWriting(Label label) throws IOException {
+    private void closeForWriting() throws IOException {
         try (CartridgeTurns turns = job.turns(label)) {
             requireKnownLabel(turns);
             Mount mount = turns.mount();
             data.cartridges().change(label, record -> record.with(State.FULL));
-            if (!Relabelling.isErased(mount, label)) {
+            if (!CartridgeGate.isErased(mount, label)) {
                 new CartridgeScan(turns, data.cartridges().require(label).last(), job::line, job::progress).run();
                 // Checks the label again, because the scan may have moved to another drive, which may have been the
                 // first that could read it.
@@ -222,8 +225,7 @@ public final class Repack {
      *
      * @return false if copies have to be made again
      */
-    private boolean copy(String barcode, MemberCopier copier, NeededMembers members, ReadBack readBack, boolean lost)
-            throws FsException, IOException {
+    private boolean copy(MemberCopier copier, boolean lost) throws FsException, IOException {
         if (!lost) {
             copier.fromCartridge();
         }
@@ -231,8 +233,8 @@ public final class Repack {
         if (staging != null) {
             copier.fromElsewhere(staging);
         }
-        List<Address> catalog = members.hasCatalog() ? copier.writeCatalog() : List.of();
-        catalogs.put(barcode, catalog);
+        catalog = members.hasCatalog() ? copier.writeCatalog() : List.of();
+
         return readBack.run(members, catalog);
     }
 
@@ -240,9 +242,9 @@ public final class Repack {
      * Returns whether every needed member has a copy that was read back. If not, reports what keeps the cartridge from
      * being erased or retired.
      */
-    private boolean isEmptied(CartridgeRecord source, NeededMembers members, ReadBack readBack) throws IOException {
-        Label label = source.label();
-        for (Address tarFile : catalogs.getOrDefault(label.barcode(), List.of())) {
+    private boolean isEmptied(CartridgeRecord source) throws IOException {
+
+        for (Address tarFile : catalog) {
             CartridgeRecord cartridge = data.cartridgeOf(tarFile);
             if (cartridge == null || !cartridge.isTrusted()) {
                 throw new IOException("its copy of the catalog was written to " + tarFile.barcode()
@@ -277,19 +279,19 @@ public final class Repack {
         return names.count() == 0 && !lacksIndex;
     }
 
-    private String eraseOrRetire(CartridgeRecord checked, NeededMembers members, ReadBack readBack)
-            throws FsException, IOException {
-        Label label = checked.label();
+    private String eraseOrRetire(CartridgeRecord checked) throws FsException, IOException {
+        CartridgeGate gate = new CartridgeGate(job, label, readBack);
+
         CartridgeRecord record = data.cartridges().require(label);
         if (retire
                 || !checked.isTrusted()
                 || !record.isTrusted()
                 || data.cartridges().isRetired(label)) {
             if (checked.isTrusted()) {
-                new CartridgeGate(job, label, readBack).requireUnwanted();
+                gate.requireUnwanted();
             }
             data.cartridges().retire(checked);
-            CatalogOnTape.markOutdated(store, job.libraries().writers(store));
+            CatalogOnTape.markOutdated(job.store(), job.libraries().writers(job.store()));
             if (record.is(State.LOST)) {
                 return "is retired, since it was lost"
                         + (record.is(State.UNSEEN) ? " and no file or kept state needs it" : "");
@@ -301,30 +303,17 @@ public final class Repack {
                             : ". It was " + String.join(" and ", record.words())
                                     + "; 'scoutfs tape label --force' would use it again");
         }
-        CartridgeGate gate = new CartridgeGate(job, label, readBack);
+
         try (CartridgeTurns turns = job.turns(label)) {
             // The catalog is read before a drive is taken.
             gate.requireUnwanted();
             Mount mount = turns.mount();
             // A destination may have become suspect during the wait for the drive.
-            if (!isEmptied(record, members, readBack)) {
+            if (!isEmptied(record)) {
                 throw new IOException("its copies have changed meanwhile; repeat the command");
             }
             data.cartridges().put(CartridgeRecord.of(gate.erase(mount)));
         }
         return "is free";
-    }
-
-    /**
-     * Removes the control data of the cartridge's former contents, and prints the result.
-     *
-     * @param what the text that follows the barcode in the result line
-     */
-    private boolean finish(String barcode, String what) throws IOException {
-        data.removeFormerTarFiles(barcode);
-        ReadBack.deleteNote(store, barcode);
-        TapeDamage.removeRepaired(job);
-        job.line(barcode + what);
-        return true;
     }
 }

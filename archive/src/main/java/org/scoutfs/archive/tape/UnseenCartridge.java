@@ -68,7 +68,7 @@ public final class UnseenCartridge {
         Cartridge found;
         try {
             found = Cartridge.open(mount.drive(), old.store());
-            if (!Relabelling.isSuccessor(found.label(), old) || !evenIfEmpty && found.isEmpty()) {
+            if (!CartridgeGate.isSuccessor(found.label(), old) || !evenIfEmpty && found.isEmpty()) {
                 return false;
             }
         } catch (IOException e) {

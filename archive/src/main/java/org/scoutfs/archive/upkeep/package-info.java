@@ -11,6 +11,7 @@
  * Verification   reads the copies (ReadRound, CopyScan), and gives the missing and damaged ones to Fill
  * Retirement     has Fill give the heir all that the old store holds
  * Prune          condemns what is spare (Sweep), and deletes what was condemned days ago (Condemned)
+ * Sweeper        lists the copies of a store on tape for Sweep, and notes those that it gives up
  * Schedule       says when an agent does these
  * </pre>
  *
@@ -25,8 +26,8 @@
  *
  * <p>The second witness for all that destroys states and contents (docs/dev/decisions/0060-a-second-witness.md).
  *
- * <p>Prune and repack decide from the side of files and states what is wanted. This package asks from the other side:
- * an object or a cartridge says which inodes and data versions it holds, and {@link org.scoutfs.archive.upkeep.Witness}
+ * <p>Prune and repack decide from the side of files and states what is wanted. The gate asks from the other side: an
+ * object or a cartridge says which inodes and data versions it holds, and {@link org.scoutfs.archive.upkeep.Witness}
  * says whether a file or the past still wants one. It computes its own cut-off, and reads states as a restore does. It
  * repeats rules of the join on purpose, and must not use it: {@code AppFloorsTest} checks that, and that no contents
  * are destroyed in any other way.

@@ -25,8 +25,6 @@ import org.scoutfs.app.mounted.VolumeCommands;
 import org.scoutfs.app.print.PrintCommand;
 import org.scoutfs.app.quota.QuotaCommand;
 import org.scoutfs.app.scrub.ScrubCommand;
-import org.scoutfs.app.status.MountsCommand;
-import org.scoutfs.app.status.QuorumCommand;
 import org.scoutfs.app.status.StatusCommand;
 import org.scoutfs.app.support.SupportCommand;
 import org.scoutfs.app.tape.TapeCommand;
@@ -58,8 +56,6 @@ enum CommandTable {
     USAGE(Group.FILES, "usage", UsageCommand.class),
 
     STATUS(Group.WATCHING, "status", StatusCommand.class),
-    MOUNTS(Group.WATCHING, "mounts", MountsCommand.class),
-    QUORUM(Group.WATCHING, "quorum", QuorumCommand.class),
     TOP(Group.WATCHING, "top", TopCommand.class),
     LOCKS(Group.WATCHING, "locks", LocksCommand.class),
     METRICS(Group.WATCHING, "metrics", MetricsCommand.class),

@@ -5,6 +5,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,12 +93,11 @@ public final class AgentLog {
         return adder;
     }
 
-    /** Returns a {@code name value} line for each counter. */
-    public String countLines() {
-        StringBuilder text = new StringBuilder();
-        counts.forEach((which, adder) ->
-                text.append(which.text()).append(' ').append(adder.sum()).append('\n'));
-        return text.toString();
+    /** Returns the value of each counter by its name. */
+    public Map<String, Long> counts() {
+        Map<String, Long> values = new LinkedHashMap<>();
+        counts.forEach((which, adder) -> values.put(which.text(), adder.sum()));
+        return values;
     }
 
     /** Returns the main counts since the start, in one line of text. */

@@ -1,11 +1,13 @@
 package org.scoutfs.archive;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.scoutfs.error.Counted;
 import org.scoutfs.libc.ShownText;
@@ -101,47 +103,42 @@ public final class AgentTroubles {
     }
 
     /**
-     * Returns the troubles as {@code NAME text} lines: for each kind a summary, the number of files, and the first
-     * {@link #MAX_NAMED} files.
+     * One kind of trouble in an agent's status.
+     *
+     * @param count the number of files, or of failures of the store
+     * @param first the texts of at most {@link #MAX_NAMED} of them; at least one
      */
-    public String lines() {
-        return lines(_ -> true);
+    public record Trouble(ArchiveTrouble kind, int count, List<String> first) {
+        public Trouble {
+            Objects.requireNonNull(kind);
+            Objects.requireNonNull(first.getFirst());
+        }
+
+        public String summary() {
+            return AgentTroubles.summary(first.getFirst(), count, kind == ArchiveTrouble.STORE ? "failure" : "file");
+        }
     }
 
-    /**
-     * Returns the lines like {@link #lines()}, but with the failures of only the selected stores. It is for the status
-     * in one store.
-     */
-    public synchronized String lines(LongPredicate ofStore) {
-        StringBuilder text = new StringBuilder();
+    /** Returns the troubles of all files, and the failures of the selected stores. */
+    public synchronized List<Trouble> list(LongPredicate ofStore) {
+        List<Trouble> all = new ArrayList<>();
         List<String> failures = stores.entrySet().stream()
                 .filter(store -> ofStore.test(store.getKey()))
                 .flatMap(store -> store.getValue().values().stream())
                 .toList();
         if (!failures.isEmpty()) {
-            text.append(ArchiveTrouble.STORE.line() + " " + summary(failures.getFirst(), failures.size(), "failure")
-                    + "\n");
+            all.add(new Trouble(ArchiveTrouble.STORE, failures.size(), first(failures)));
         }
-        now.forEach((trouble, files) -> {
-            text.append(trouble.line() + " " + summary(files.values().iterator().next(), files.size(), "file") + "\n");
-            list(text, trouble.word(), files);
-        });
-        if (!cold.isEmpty()) {
-            list(text, "cold", cold);
-        }
-        return text.toString();
+        now.forEach((kind, files) -> all.add(new Trouble(kind, files.size(), first(files.values()))));
+        return all;
     }
 
-    private static void list(StringBuilder text, String kind, Map<Long, String> files) {
-        text.append(kind).append("_files ").append(files.size()).append('\n');
-        Iterator<String> next = files.values().iterator();
-        for (int i = 1; i <= MAX_NAMED && next.hasNext(); i++) {
-            text.append(kind)
-                    .append("_file_")
-                    .append(i)
-                    .append(' ')
-                    .append(next.next())
-                    .append('\n');
-        }
+    /** Returns the first files that wait for cold storage. */
+    public synchronized List<String> coldFiles() {
+        return first(cold.values());
+    }
+
+    private static List<String> first(Collection<String> texts) {
+        return texts.stream().limit(MAX_NAMED).toList();
     }
 }

@@ -43,9 +43,4 @@ public enum ArchiveTrouble {
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
-
-    /** Returns the name of this trouble's line in the status that an agent writes into a store. */
-    public String line() {
-        return word() + "_problem";
-    }
 }

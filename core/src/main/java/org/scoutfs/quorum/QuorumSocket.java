@@ -100,7 +100,7 @@ final class QuorumSocket implements AutoCloseable {
                             + (taken
                                     ? ", the port is in use: is the volume mounted with this slot already? Or another"
                                             + " program has the port: 'ss -ulpn' shows which"
-                                    : ", is this the host of that slot? 'scoutfs quorum status META-DEVICE' shows the"
+                                    : ", is this the host of that slot? 'scoutfs status --long META-DEVICE' shows the"
                                             + " slots: "
                                             + e.getMessage()),
                     e);

@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
         },
         subcommands = {
             StoreAddCommand.class,
-            StoreListCommand.class,
             StoreSetCommand.class,
             StoreAcceptCommand.class,
             StoreRetireCommand.class,

@@ -93,7 +93,7 @@ public final class ControlDirectory implements AutoCloseable {
         } catch (IOException e) {
             LOG.log(
                     System.Logger.Level.INFO,
-                    "no control directory {0}, ''scoutfs mounts'' does not show this mount: {1}",
+                    "no control directory {0}, ''scoutfs status'' does not show this mount: {1}",
                     directory,
                     Reason.of(e));
         }

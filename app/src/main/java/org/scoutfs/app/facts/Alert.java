@@ -6,7 +6,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.store.Timeouts;
-import org.scoutfs.libc.ShownText;
 
 /**
  * The alerts that Prometheus gives, and the words for them: {@code scoutfs status} has them from here, and so have the
@@ -20,7 +19,7 @@ public enum Alert {
             Severity.CRITICAL,
             "the daemon does not answer",
             "if it has died, unmount and mount again; if it lives, check the load of the host and its devices",
-            "Programs in the mount wait or get errors. 'scoutfs mounts' names the directory. The alert ends when the"
+            "Programs in the mount wait or get errors. 'scoutfs status' names the directory. The alert ends when the"
                     + " mount was taken away."),
     DAEMON_GIVEN_UP(
             Severity.CRITICAL,
@@ -28,12 +27,12 @@ public enum Alert {
             "run 'scoutfs umount DIR', mount again, and repeat the work of the programs that have failed. The mount's"
                     + " log, and the kernel's after a lack of memory, say why the daemon has died",
             "The crash has lost changes that were not synced, the daemon has died three times in a minute, or the"
-                    + " cluster may have fenced it. 'scoutfs status' has the reason."
-                    + " The alert ends when the mount was taken away."),
+                    + " cluster may have fenced it. 'scoutfs status' has the reason. The alert ends when the mount was"
+                    + " taken away."),
     NO_LEADER(
             Severity.CRITICAL,
             "no leader: changes, syncs and new mounts wait",
-            "'scoutfs quorum status' shows the members: more than half must be mounted, and reach each other and the"
+            "'scoutfs status --long' shows the members: more than half must be mounted, and reach each other and the"
                     + " devices",
             "After the loss of a leader this takes some seconds. If it lasts, 'scoutfs status' says on every host what"
                     + " is in the way: members that are missing, or a dead leader that is not fenced yet."),
@@ -48,8 +47,8 @@ public enum Alert {
             Severity.CRITICAL,
             "a device does not answer",
             "check the kernel log, the path to the device, and the storage",
-            "No transfer has finished for five seconds. If the other hosts reach the devices, they fence this one."
-                    + " If none does, all wait and go on afterwards."),
+            "No transfer has finished for five seconds. If the other hosts reach the devices, they fence this one. If"
+                    + " none does, all wait and go on afterwards."),
     FENCING_UNANSWERED(
             Severity.CRITICAL,
             "{dead mounts are} not fenced yet: all others wait until that is done",
@@ -124,25 +123,25 @@ public enum Alert {
             Severity.CRITICAL,
             "programs wait for contents that cannot be staged",
             "remove the cause; the agent tries again every five seconds",
-            "The store does not answer, the data device is full, or the agent lacks a permission. 'scoutfs status'"
-                    + " has the reason."),
+            "The store does not answer, the data device is full, or the agent lacks a permission. 'scoutfs status' has"
+                    + " the reason."),
     ARCHIVE_LACKS_CONTENTS(
             Severity.CRITICAL,
             "programs get errors, since the archive does not have released contents",
             "put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store"
-                    + " add'. Then run 'scoutfs archive verify -p MOUNT --all'",
+                    + " accept'. Then run 'scoutfs archive verify -p MOUNT --all'",
             "The alert ends when the files are read, verified or removed."),
     ARCHIVE_COPIES_DAMAGED(
             Severity.CRITICAL,
             "copies in the archive are damaged",
             "run 'scoutfs archive verify -p MOUNT --all --repair'",
-            "'scoutfs archive status' names the files."),
+            "'scoutfs status --long' names the files."),
     ARCHIVE_STORE_DISPUTED(
             Severity.CRITICAL,
             "on {a host}, the store lacks what was last written to it on {another}, so nothing is released or deleted",
-            "mount the same store on all hosts, because one of them may see a clone. If the clone is gone, or the store"
-                    + " went back in time, run 'scoutfs archive store accept -p MOUNT {NAME}' on a host that sees the"
-                    + " store to keep",
+            "mount the same store on all hosts, because one of them may see a clone. If the clone is gone, or the"
+                    + " store went back in time, run 'scoutfs archive store accept -p MOUNT {NAME}' on a host that sees"
+                    + " the store to keep",
             "No agent begins to archive meanwhile. The alert ends when an agent on that host sees the store, or with"
                     + " 'accept'. Stopping that agent does not end it."),
     ARCHIVE_RULE_WITHOUT_STORE(
@@ -161,8 +160,8 @@ public enum Alert {
             Severity.CRITICAL,
             "files wait for {a cartridge}",
             "put {it} into the library",
-            "The label 'barcode' names it; a mail slot will do. Without that label the cartridge is there and cannot be"
-                    + " loaded: see 'scoutfs tape status --store STORE'."),
+            "The label 'barcode' names it; a mail slot will do. Without that label the cartridge is there and cannot"
+                    + " be loaded: see 'scoutfs tape status --store STORE'."),
     CARTRIDGE_LOST(
             Severity.CRITICAL,
             "a cartridge is {lost}",
@@ -172,14 +171,14 @@ public enum Alert {
             Severity.WARNING,
             "files that are due are not released",
             "remove the cause that the agent's log names",
-            "'scoutfs archive status' names the files."),
+            "'scoutfs status --long' names the files."),
     SCRUB_FOUND(
             Severity.CRITICAL,
             "a scrub has found {problems} with {a volume}",
             "unmount everywhere and run 'scoutfs check META DATA', then 'scoutfs repair'; scrub again after that",
-            "'scoutfs status' on the host that scrubs names the first problem, the scrub's output all of them. Contents"
-                    + " of files come back with 'scoutfs archive release' and then 'scoutfs archive stage'. The alert"
-                    + " ends with the next scrub on that host that finds nothing."),
+            "'scoutfs status' on the host that scrubs names the first problem, the scrub's output all of them."
+                + " Contents of files come back with 'scoutfs archive release' and then 'scoutfs archive stage'. The"
+                + " alert ends with the next scrub on that host that finds nothing."),
     CORRUPTION(
             Severity.CRITICAL,
             "damaged metadata",
@@ -201,21 +200,21 @@ public enum Alert {
     MEMBER_MISSING(
             Severity.WARNING,
             "{not all} quorum slots are mounted: a host has died or has unmounted",
-            "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with"
+            "'scoutfs status --long' shows the slots. Check the missing host and mount the volume there again: with"
                     + " half of them missing everything waits",
             "If the missing host led, another one leads since."),
     VOLUME_OPEN(
             Severity.WARNING,
             "the volume is open: anybody who reaches its ports, also a local user, can destroy it",
             "unmount it everywhere and run 'scoutfs secure on -F {META}'. If the kernel module has to mount it, see"
-                    + " access.md and run 'scoutfs secure accept-open -p MOUNT'",
+                    + " access.md and run 'scoutfs secure off -p MOUNT'",
             "The alert does not come for a volume that was made with 'scoutfs mkfs --open'."),
     HOST_NOT_HEARD(
             Severity.WARNING,
             "a host is not heard",
             "check that host, and allow TCP and UDP to it",
-            "A mount does not answer its leader, or a member gets no heartbeats. No program waits for that yet, but the"
-                    + " cluster may not survive another failure."),
+            "A mount does not answer its leader, or a member gets no heartbeats. No program waits for that yet, but"
+                    + " the cluster may not survive another failure."),
     QUORUM_LEFT(
             Severity.WARNING,
             "this mount takes no part in elections any more",
@@ -235,7 +234,7 @@ public enum Alert {
             "programs get no file locks",
             "let a host with this program lead: unmount the leader, and give most quorum slots to such hosts. If"
                     + " programs on different hosts never lock the same files, mount with file_locks=local instead",
-            "The kernel module leads, so a lock would not hold against other hosts. Lock calls" + " fail with ENOLCK."),
+            "The kernel module leads, so a lock would not hold against other hosts. Lock calls fail with ENOLCK."),
     DAEMON_RESTARTED(
             Severity.WARNING,
             "the daemon has died in the last ten minutes, and a new one serves the mount",
@@ -268,30 +267,30 @@ public enum Alert {
     OFFLINE_WAITS(
             Severity.WARNING,
             "{operations wait} for contents from the archive",
-            "{}run 'scoutfs archive status -p MOUNT', and check that an archive agent runs on this host",
+            "{}run 'scoutfs status --long MOUNT', and check that an archive agent runs on this host",
             "The alert comes when no program got any contents for half an hour."),
     WAITS_REFUSED(
             Severity.WARNING,
             "programs got input/output errors in the last hour, because too many calls waited for the archive",
             "repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read"
-                    + " them, and run 'scoutfs archive status -p MOUNT' to see why the archive is slow",
+                    + " them, and run 'scoutfs status --long MOUNT' to see why the archive is slow",
             "The mount's log names the limit. The alert ends an hour after the last such error."),
     ARCHIVE_STOPPED(
             Severity.WARNING,
             "no agent archives into this store",
-            "start it: systemctl restart 'scoutfs-archive@*'; its log says why it has ended",
+            "start it: systemctl restart 'scoutfs@*'; its log says why it has ended",
             "Changed files exist only once, and readers of released files wait. The alert does not come after 'scoutfs"
                     + " archive run --once', which is to end."),
     ARCHIVE_BEHIND(
             Severity.WARNING,
             "{changed files are} not in the store, the first for {more than 6} hours",
-            "'scoutfs archive status' and the agent's log say which files it cannot read, or whether it is too slow",
+            "'scoutfs status --long' and the agent's log say which files it cannot read, or whether it is too slow",
             "If no agent runs, start one."),
     ARCHIVE_STORE_FILLING(
             Severity.WARNING,
             "some released files have no copy in this store yet",
             "keep the other stores until this warning has ended, because the agent copies the files from them."
-                    + " 'scoutfs archive status -p MOUNT' shows what is left",
+                    + " 'scoutfs status --long MOUNT' shows what is left",
             "This is normal while a new store is filled. If more than 1,000 files are left, a sample of them decides."),
     ARCHIVE_STORE_DOWN(
             Severity.WARNING,
@@ -307,10 +306,11 @@ public enum Alert {
                 + " every host. Other hosts take over its archiving, but its programs may wait for released files."),
     ARCHIVE_FEWER_COPIES(
             Severity.WARNING,
-            "files get fewer copies than before",
-            "add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store"
-                    + " accept-fewer -p MOUNT'",
-            "A store was lost, or has retired without a replacement."),
+            "files get fewer copies than wanted",
+            "add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive settings -p"
+                    + " MOUNT --min-copies N'",
+            "The volume has fewer active stores than the setting min-copies. Its default counts only after a store was"
+                    + " lost or retired."),
     ARCHIVE_UNDECIDED(
             Severity.WARNING,
             "the archive waits for a decision",
@@ -319,26 +319,25 @@ public enum Alert {
     ARCHIVE_KEY_UNCONFIRMED(
             Severity.WARNING,
             "files are not released, because the key of a store has no second copy",
-            "copy the key to a place away from the hosts, and show it with 'scoutfs archive store confirm-key -p MOUNT"
-                    + " NAME FILE'",
-            "Nobody can read an encrypted store without its key. 'scoutfs archive store list' names the store."),
+            "copy the key to a place away from the hosts, and show it with 'scoutfs archive store set -p MOUNT NAME"
+                    + " --key-copy FILE'",
+            "Nobody can read an encrypted store without its key. 'scoutfs status --long' names the store."),
     ARCHIVE_PROTECTION_LOST(
             Severity.WARNING,
             "a bucket protects its versions less than before",
             "check its versioning and the rights of the hosts' keys, and see intrusion.md. To accept the change,"
                     + " repeat 'scoutfs archive store add'",
-            "Each verification tests whether the hosts can delete versions. 'scoutfs archive store list' shows the"
-                    + " result."),
+            "Each verification tests whether the hosts can delete versions. 'scoutfs status --long' shows the result."),
     ARCHIVE_TIMEOUT(
             Severity.WARNING,
             "{examining the store} has timed out",
-            Timeouts.ADVICE + ". 'scoutfs archive status -p MOUNT --store STORE' waits longer",
+            Timeouts.ADVICE + ". 'scoutfs status --long MOUNT' waits longer",
             "'scoutfs status' says which question has no answer. The other alerts about this store may be missing"
                     + " meanwhile."),
     ARCHIVE_UNEXAMINED(
             Severity.WARNING,
             "the archive was not examined",
-            "run 'scoutfs archive status -p MOUNT' as root: it waits for the answer, or says what is in the way",
+            "run 'scoutfs status --long MOUNT' as root: it waits for the answer, or says what is in the way",
             "The volume has not said which stores it has: it fails or is too slow, or the service does not run as"
                     + " root. The alerts about its stores may be missing meanwhile."),
     ARCHIVE_STORE_FAILS(
@@ -350,21 +349,21 @@ public enum Alert {
     ARCHIVE_STORE_UNADOPTED(
             Severity.WARNING,
             "the store has missed a restore, and gets no copies",
-            "run 'scoutfs archive adopt -p MOUNT', and restart the agents",
+            "run 'scoutfs archive store accept -p MOUNT {NAME}', and restart the agents",
             "Files that need a copy in this store are not released."),
     ARCHIVE_FILES_FAIL(
             Severity.WARNING,
             "files cannot be archived",
             "remove the cause; the agent tries them again",
-            "These files exist only once; the others are archived. 'scoutfs status' names one with its"
-                    + " reason, the agent's log all of them."),
+            "These files exist only once; the others are archived. 'scoutfs status' names one with its reason, the"
+                    + " agent's log all of them."),
     ARCHIVE_UNVERIFIED(
             Severity.WARNING,
             "verification is overdue",
             "the agents verify each day: see that one runs, read its log, or raise the budget with 'scoutfs archive"
                     + " settings'. 'scoutfs archive verify -p MOUNT --all' reads all copies at once",
             "No verification is on record, no run has ended for a week, or copies are not read within the setting"
-                    + " verify-max-age. Cartridges are read by 'scoutfs tape verify'."),
+                    + " verify-max-age. Cartridges are read by 'scoutfs archive verify --cartridges'."),
     ARCHIVE_UNPRUNED(
             Severity.WARNING,
             "prune is overdue",
@@ -397,8 +396,8 @@ public enum Alert {
     CARTRIDGE_SUSPECT(
             Severity.WARNING,
             "a cartridge is {suspect or disabled}",
-            "run 'scoutfs tape verify --store STORE {BARCODE}'. If that finds damage, or has found it before, run"
-                    + " 'scoutfs tape repack --store STORE --retire {BARCODE}'",
+            "run 'scoutfs archive verify --store STORE --cartridge {BARCODE}'. If that finds damage, or has found it"
+                    + " before, run 'scoutfs tape repack --store STORE --retire {BARCODE}'",
             "A read has failed, or its record is damaged. No file is released by a copy on it."),
     CARTRIDGES_LOW(
             Severity.WARNING,
@@ -464,10 +463,7 @@ public enum Alert {
             text = VALUE.matcher(text).replaceFirst(Matcher.quoteReplacement(value.toString()));
         }
         String[] parts = VALUE.matcher(text).replaceAll("$1").split("\n");
-        String commands = where.isEmpty()
-                ? parts[1]
-                : parts[1].replace("--store STORE", "--store " + ShownText.asArgument(where));
         String what = reason.isEmpty() ? parts[0] : parts[0] + ": " + reason;
-        return new Problem(alertName(), severity == Severity.CRITICAL, where, what, commands);
+        return new Problem(alertName(), severity == Severity.CRITICAL, where, what, parts[1]);
     }
 }

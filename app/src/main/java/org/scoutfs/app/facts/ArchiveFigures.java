@@ -14,8 +14,8 @@ import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskOnly;
 import org.scoutfs.archive.agent.DiskState;
-import org.scoutfs.archive.agent.Rates;
 import org.scoutfs.archive.rules.ContentSums;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.format.SpaceOffer;
 
@@ -86,16 +86,21 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
         return sums == null ? null : sums.offlineBytes();
     }
 
-    /** Returns the highest rates of all stores: each gets the same files, and the same reports of staging. */
-    public Rates rates() {
+    /** Returns the highest rate of all stores, since each gets the same files. */
+    public long archivingRate() {
         return progress()
-                .map(store -> store.agent() == ArchiveProgress.Agent.MISSING
-                        ? new Rates(0, store.rates().staging())
-                        : store.rates())
-                .reduce(
-                        Rates.NONE,
-                        (a, b) ->
-                                new Rates(Math.max(a.archiving(), b.archiving()), Math.max(a.staging(), b.staging())));
+                .filter(store -> store.agent() != ArchiveProgress.Agent.MISSING)
+                .mapToLong(store -> store.reports().rate(AgentStatus.Rates::archiving))
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the highest rate of all stores, since each gets the same reports of staging. */
+    public long stagingRate() {
+        return progress()
+                .mapToLong(store -> store.reports().rate(AgentStatus.Rates::staging))
+                .max()
+                .orElse(0);
     }
 
     /** Returns how long the slowest store needs for its backlog at its present rate; null if that is not known. */
@@ -108,7 +113,7 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
                 // No file waits for a store that is only lent to the volume.
                 continue;
             }
-            long rate = progress == null ? 0 : progress.rates().archiving();
+            long rate = progress == null ? 0 : progress.reports().rate(AgentStatus.Rates::archiving);
             if (backlog == null || (backlog.bytes() == 0 ? backlog.more() : !isEstimable(backlog, rate))) {
                 return null;
             }
@@ -155,10 +160,10 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
 
     /** Says how fast they move, and when the backlog is done. */
     public String flowText() {
-        Rates rates = rates();
+
         Long seconds = backlogSeconds();
-        String flow = "archiving " + Amounts.bytes(rates.archiving()) + "/s, staging " + Amounts.bytes(rates.staging())
-                + "/s";
+        String flow =
+                "archiving " + Amounts.bytes(archivingRate()) + "/s, staging " + Amounts.bytes(stagingRate()) + "/s";
         return seconds == null || seconds == 0
                 ? flow
                 : flow + "; the backlog takes " + (backlogs().anyMatch(ArchiveBacklog::more) ? "at least " : "about ")
@@ -171,8 +176,8 @@ public record ArchiveFigures(DiskState disk, List<StoreFacts> stores) {
         putKnown(numbers, "disk_only_bytes", diskOnlyBytes());
         putKnown(numbers, "archived_bytes", archivedBytes());
         putKnown(numbers, "offline_bytes", offlineBytes());
-        numbers.put("archiving_bytes_per_second", rates().archiving());
-        numbers.put("staging_bytes_per_second", rates().staging());
+        numbers.put("archiving_bytes_per_second", archivingRate());
+        numbers.put("staging_bytes_per_second", stagingRate());
         putKnown(numbers, "backlog_seconds", backlogSeconds());
         numbers.put("mounts_waiting_for_space", (long) disk.waiting().size());
         return numbers;

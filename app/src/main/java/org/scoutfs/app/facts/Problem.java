@@ -1,5 +1,6 @@
 package org.scoutfs.app.facts;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -8,11 +9,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import org.scoutfs.app.control.ProcessPhrase;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.backend.Keyring;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.Timeouts;
 import org.scoutfs.archive.tape.TapeProgress;
@@ -81,7 +84,37 @@ public record Problem(String alert, boolean urgent, String where, String what, S
 
     /** Returns the problem with a mount point in the commands of its advice, so that they can be run as printed. */
     public Problem forMount(String mountPoint) {
-        return withAdvice(urgent, advice.replace("-p MOUNT", "-p " + ShownText.asArgument(mountPoint)));
+        return withAdvice(
+                urgent,
+                advice.replaceAll("(?<=-p |--long )MOUNT", Matcher.quoteReplacement(ShownText.asArgument(mountPoint))));
+    }
+
+    /** Returns the problem with a store in the commands of its advice, by name if a volume has given it one. */
+    Problem forStore(StoreFacts store) {
+        StoreFacts.Owner owner = store.owner();
+        String option = "--store " + ShownText.asArgument(store.name());
+        return owner == null
+                ? withAdvice(urgent, advice.replace("--store STORE", option))
+                : withAdvice(
+                                urgent,
+                                advice.replace("--store STORE", "-p MOUNT " + option)
+                                        .replace("-p MOUNT NAME", "-p MOUNT " + store.name()))
+                        .forMount(owner.mountPoint());
+    }
+
+    /** Returns the problems of a tape store that a command has opened. */
+    public static List<Problem> ofTapeStore(ArchiveStore store, ArchiveProgress progress, long nowSeconds)
+            throws IOException {
+        Comparison records = new Comparison(null, Map.of(), TapeProblems.Losses.read(store), null);
+        return ofStore(
+                new StoreFacts(
+                        store.location(),
+                        null,
+                        new Fact.Known<>(progress),
+                        new Fact.Known<>(records),
+                        Fact.unavailable(""),
+                        Fact.unavailable("")),
+                nowSeconds);
     }
 
     /**
@@ -128,11 +161,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 found.add(Alert.NO_ROOM.problem("volume " + archive.fsid(), "").withPrivateReason(archive.obstacle()));
             }
         }
-        for (StoreFacts store : stores) {
-            StoreFacts.Owner owner = store.owner();
-            ofStore(store, nowSeconds)
-                    .forEach(problem -> found.add(owner == null ? problem : problem.forMount(owner.mountPoint())));
-        }
+        stores.forEach(store -> found.addAll(ofStore(store, nowSeconds)));
         found.sort((a, b) -> Boolean.compare(b.urgent, a.urgent));
         return found;
     }
@@ -166,7 +195,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                 "volume " + fsid,
                 "a store is lost, and it is not known yet whether it had the only copy of a file",
                 "wait for the agent's search, which needs a running agent and another store;"
-                        + " 'scoutfs archive store list -p MOUNT' shows the result");
+                        + " 'scoutfs status --long MOUNT' shows the result");
     }
 
     private static void ofMount(MountFacts mount, List<Problem> found) {
@@ -291,7 +320,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
 
     private static List<Problem> ofStore(StoreFacts store, long nowSeconds) {
         List<Problem> found = new ArrayList<>();
-        String where = store.path();
+        String where = store.where();
         Unanswered unanswered = store.unanswered();
         ArchiveProgress progress = store.progress().orNull();
         store.hosts().ifKnown(hosts -> found.addAll(hosts.problems(where, store.name())));
@@ -305,7 +334,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             // All else that it says is about the former volume.
             found.add(of(ArchiveTrouble.UNADOPTED, where, progress.troubles().get(ArchiveTrouble.UNADOPTED)));
         } else {
-            List<Problem> tape = TapeProblems.of(where, progress);
+            List<Problem> tape = TapeProblems.of(where, progress, store.losses());
             boolean onTape = TapeProgress.of(progress) != null;
             progress.troubles().forEach((trouble, reason) -> {
                 Problem problem = of(trouble, where, reason);
@@ -320,7 +349,10 @@ public record Problem(String alert, boolean urgent, String where, String what, S
                     found.add(problem);
                 }
             });
-            found.addAll(store.isStopped() ? List.of(stopped(store)) : tape);
+            if (store.isStopped()) {
+                found.add(stopped(store));
+            }
+            found.addAll(tape);
             if (unanswered != null) {
                 found.add(
                         store.hasTimedOut()
@@ -337,12 +369,12 @@ public record Problem(String alert, boolean urgent, String where, String what, S
         if (backlog != null && backlog.lacksReleased()) {
             found.add(Alert.ARCHIVE_STORE_FILLING.problem(where, ""));
         }
-        return found;
+        return found.stream().map(problem -> problem.forStore(store)).toList();
     }
 
     /** It does not help to start an agent that already runs and cannot use the store. */
     private static Problem stopped(StoreFacts store) {
-        Problem problem = Alert.ARCHIVE_STOPPED.problem(store.path(), "");
+        Problem problem = Alert.ARCHIVE_STOPPED.problem(store.where(), "");
         return store.faults().isEmpty()
                 ? problem
                 : problem.withAdvice(
@@ -353,7 +385,7 @@ public record Problem(String alert, boolean urgent, String where, String what, S
 
     /** Returns why this host cannot read a store, unless the roster already says that it sees another copy. */
     private static List<Problem> unreachedHere(StoreFacts store) {
-        String where = store.path();
+        String where = store.where();
         String host = HostName.now();
         Unanswered why = Objects.requireNonNull(store.progress().cause());
         StoreHosts hosts = store.hosts().orNull();

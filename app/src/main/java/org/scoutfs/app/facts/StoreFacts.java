@@ -1,7 +1,7 @@
 package org.scoutfs.app.facts;
 
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +15,7 @@ import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskState;
-import org.scoutfs.archive.agent.FormerOwners;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.PruneState;
@@ -35,22 +35,22 @@ import org.scoutfs.error.Counted;
  * @param owner null if no volume of this host is known to list the store
  * @param disk the data device of its volume
  * @param volume what its volume knows of the archive
- * @param formerOwners the volumes of this host that have had the store, by fsid
  */
 public record StoreFacts(
         String path,
         @Nullable Owner owner,
         Fact<ArchiveProgress> progress,
-        Fact<ArchiveBacklog> backlog,
+        Fact<Comparison> comparison,
         Fact<DiskState> disk,
-        Fact<VolumeArchive> volume,
-        Fact<Map<Long, FormerOwners.Finding>> formerOwners)
+        Fact<VolumeArchive> volume)
         implements Row {
     /** The volume that lists a store, and its entry for it. */
     public record Owner(String mountPoint, KnownStore store) {}
 
     /** The progress of a retirement is shown with its age from then on. */
     private static final long STALE_SECONDS = 60;
+
+    private static final String NOTHING = "nothing";
 
     /** With these the store may lack something although no file waits. */
     private static final Set<ArchiveTrouble> INCOMPLETE =
@@ -62,7 +62,13 @@ public record StoreFacts(
             @Nullable ArchiveProgress progress,
             @Nullable ArchiveBacklog backlog,
             @Nullable DiskState disk) {
-        this(path, null, ifAsked(progress), ifAsked(backlog), ifAsked(disk), ifAsked(null), ifAsked(null));
+        this(
+                path,
+                null,
+                ifAsked(progress),
+                ifAsked(backlog == null ? null : new Comparison(backlog, Map.of(), null, null)),
+                ifAsked(disk),
+                ifAsked(null));
     }
 
     private static <T> Fact<T> ifAsked(@Nullable T answer) {
@@ -74,15 +80,54 @@ public record StoreFacts(
         return owner == null ? path : owner.store.name();
     }
 
+    /** Returns how problems name the store. */
+    public String where() {
+        return owner == null ? path : "store " + name() + " of " + owner.mountPoint;
+    }
+
+    /** Whether files are to be archived into the store; also if that is not known. */
+    boolean isActive() {
+        return owner == null || owner.store.state() == KnownStore.State.ACTIVE;
+    }
+
+    /** Whether the store is known to have all files of its volume. */
+    boolean isComplete() {
+        return NOTHING.equals(backlogText().orNull());
+    }
+
+    public Fact<ArchiveBacklog> backlog() {
+        return comparison.flatMap(known ->
+                known.backlog() == null ? Fact.unavailable(Stores.NO_VOLUME) : new Fact.Known<>(known.backlog()));
+    }
+
+    TapeProblems.@Nullable Losses losses() {
+        Comparison known = comparison.orNull();
+        return known == null ? null : known.losses();
+    }
+
+    /** Returns sentences that name the files with troubles, and other details; none unless details were asked for. */
+    public List<String> details() {
+        Comparison compared = comparison.orNull();
+        ArchiveProgress known = progress.orNull();
+        if (known == null || compared == null || compared.details() == null) {
+            return List.of();
+        }
+        Set<String> texts = new LinkedHashSet<>(compared.details());
+        for (AgentStatus agent : known.reports().current()) {
+            agent.troubles()
+                    .forEach(trouble -> trouble.first()
+                            .forEach(text -> texts.add(trouble.kind().word() + ": " + text)));
+            agent.coldFiles().forEach(file -> texts.add("in cold storage: " + file));
+        }
+        texts.add(known.reports().catalog().remark());
+        texts.remove("");
+        return List.copyOf(texts);
+    }
+
     /** Returns the first question about the store that has failed or timed out; null if there is none. */
     public @Nullable Unanswered unanswered() {
         // A volume that has listed the store before has a warning of its own.
-        return Stream.of(
-                        progress.cause(),
-                        backlog.cause(),
-                        formerOwners.cause(),
-                        disk.cause(),
-                        owner == null ? volume.cause() : null)
+        return Stream.of(progress.cause(), comparison.cause(), disk.cause(), owner == null ? volume.cause() : null)
                 .filter(cause -> cause != null && cause.kind() != Unanswered.Kind.UNAVAILABLE)
                 .findFirst()
                 .orElse(null);
@@ -110,8 +155,7 @@ public record StoreFacts(
     }
 
     StoreFacts with(ArchiveTrouble trouble, String text) {
-        return new StoreFacts(
-                path, owner, progress.map(known -> known.with(trouble, text)), backlog, disk, volume, formerOwners);
+        return new StoreFacts(path, owner, progress.map(known -> known.with(trouble, text)), comparison, disk, volume);
     }
 
     private Fact<Long> id() {
@@ -177,7 +221,7 @@ public record StoreFacts(
 
     /** Says what the store lacks. That is "nothing" only if it is known to have all files of its volume. */
     public Fact<String> backlogText() {
-        return backlog.flatMap(known -> {
+        return backlog().flatMap(known -> {
             if (known.files() > 0) {
                 return new Fact.Known<>(
                         known.qualifier() + Counted.of(known.files(), "file") + ", " + Amounts.bytes(known.bytes()));
@@ -187,7 +231,7 @@ public record StoreFacts(
             }
             return progress.flatMap(
                     state -> Collections.disjoint(state.troubles().keySet(), INCOMPLETE) && TapeProblems.isWhole(state)
-                            ? new Fact.Known<>("nothing")
+                            ? new Fact.Known<>(NOTHING)
                             : Fact.unavailable("no changed file waits, but the archive is not known to be whole"));
         });
     }
@@ -195,8 +239,9 @@ public record StoreFacts(
     /** What programs wait for that is in cold storage; empty if nothing is. */
     public String coldText(long nowSeconds) {
         ArchiveProgress known = progress.orNull();
-        ArchiveProgress.Cold cold = known == null ? null : known.cold();
-        if (cold == null) {
+        AgentStatus.Cold cold =
+                known == null ? AgentStatus.Cold.NONE : known.reports().cold();
+        if (cold.objects() == 0) {
             return "";
         }
         String since = Amounts.longDuration(nowSeconds - cold.sinceSeconds());
@@ -220,6 +265,7 @@ public record StoreFacts(
     public void fields(FieldSink to) {
         to.text("store", path);
         to.flag("archiving", !isStopped());
+        to.flag("archived", isComplete());
         if (hasTimedOut()) {
             to.flag("timed_out", true);
         }
@@ -227,7 +273,7 @@ public record StoreFacts(
             to.text("name", name());
             to.text("state", owner.store.state().word());
         }
-        backlog.ifKnown(backlog -> {
+        backlog().ifKnown(backlog -> {
             to.text("fsid", "%016x".formatted(backlog.fsid()));
             to.unsigned("backlog_files", backlog.files());
             to.unsigned("backlog_bytes", backlog.bytes());
@@ -236,7 +282,12 @@ public record StoreFacts(
                 to.flag("backlog_more", true);
             }
         });
-        numbers().forEach(to::unsigned);
+        numbers(to);
+        progress.map(ArchiveProgress::reports).ifKnown(reports -> {
+            to.unsigned("catalog_time", reports.catalog().seconds());
+            to.rows("agents", reports.current().stream().map(StoreFacts::agent).toList());
+        });
+        to.texts("files", details());
         hosts().flatMap(StoreHosts::reaching).ifKnown(hosts -> to.texts("reached_by", List.copyOf(hosts)));
         String retirement = retirementText(TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis()));
         if (!retirement.isEmpty()) {
@@ -244,7 +295,7 @@ public record StoreFacts(
         }
         Map<String, Fact<?>> facts = new TreeMap<>(Map.of(
                 "archiving", progress,
-                "backlog", backlog,
+                "backlog", backlog(),
                 "space", space(),
                 "verified", verifiedSeconds(),
                 "reached_by", hosts().flatMap(StoreHosts::reaching)));
@@ -256,22 +307,31 @@ public record StoreFacts(
         });
     }
 
-    /** Returns size, room and the results of the upkeep as far as they are known, by their names for programs. */
-    public Map<String, Long> numbers() {
-        Map<String, Long> numbers = new LinkedHashMap<>();
+    private void numbers(FieldSink to) {
         space().ifKnown(space -> {
-            numbers.put("size_bytes", space.sizeBytes());
-            numbers.put("room_bytes", space.roomBytes());
+            to.unsigned("size_bytes", space.sizeBytes());
+            to.unsigned("room_bytes", space.roomBytes());
         });
-        verifiedSeconds().ifKnown(seconds -> numbers.put("verified", seconds));
+        verifiedSeconds().ifKnown(seconds -> to.unsigned("verified", seconds));
         progress.map(ArchiveProgress::pruned).ifKnown(pruned -> {
             PruneState.Condemned condemned = pruned.condemned();
-            numbers.put("pruned", pruned.doneSeconds());
-            numbers.put("condemned_states", condemned.states());
-            numbers.put("condemned_objects", condemned.copies());
-            numbers.put("condemned_bytes", condemned.bytes());
-            numbers.put("condemned_until", condemned.isEmpty() ? 0 : condemned.dueSeconds());
+            to.unsigned("pruned", pruned.doneSeconds());
+            to.unsigned("condemned_states", condemned.states());
+            to.unsigned("condemned_objects", condemned.copies());
+            to.unsigned("condemned_bytes", condemned.bytes());
+            to.unsigned("condemned_until", condemned.isEmpty() ? 0 : condemned.dueSeconds());
         });
-        return numbers;
+    }
+
+    private static Row agent(AgentStatus agent) {
+        return to -> {
+            to.text("host", agent.process().host());
+            to.unsigned("pid", agent.process().pid());
+            to.unsigned("time", agent.seconds());
+            to.flag("archives", agent.archives());
+            to.unsigned("sent_bytes_per_second", agent.rates().sent());
+            to.unsigned("received_bytes_per_second", agent.rates().received());
+            agent.counts().forEach(to::unsigned);
+        };
     }
 }

@@ -26,8 +26,8 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.libc.ShownText;
 
 /**
- * The stores of one volume as a table, which {@code status}, {@code archive status}, {@code top} and the page show. It
- * has no error texts, so everybody may see it.
+ * The stores of one volume as a table, which {@code status}, {@code top} and the page show. It has no error texts, so
+ * everybody may see it.
  *
  * @param mountPoint that of the volume; empty for stores that no volume of this host lists
  * @param rows a cell for each of the {@link #HEADINGS}
@@ -39,14 +39,13 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
 
     public static final String UNKNOWN = "not known";
 
-    /** @param nowSeconds Unix time */
-    public static List<StoreTable> of(Stores.Poll poll, long nowSeconds) {
+    static List<StoreTable> of(ArchiveStatus poll) {
         SortedMap<String, StoreTable> tables = new TreeMap<>();
         Function<String, StoreTable> tableOf = mountPoint -> tables.computeIfAbsent(
                 mountPoint, _ -> new StoreTable(mountPoint, new ArrayList<>(), new ArrayList<>()));
         for (StoreFacts store : poll.stores()) {
             StoreFacts.Owner owner = store.owner();
-            tableOf.apply(owner == null ? "" : owner.mountPoint()).add(store, nowSeconds);
+            tableOf.apply(owner == null ? "" : owner.mountPoint()).add(store, poll.seconds());
         }
         for (Fact<VolumeArchive> fact : poll.volumes().values()) {
             fact.ifKnown(volume -> {
@@ -80,8 +79,16 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
         }
         row.add(store.path());
         rows.add(row);
-        Stream<String> remarks =
-                Stream.of(store.retirementText(now), oldest(store, now), store.coldText(now), store.condemnedText());
+        Stream<String> remarks = Stream.of(
+                store.retirementText(now),
+                oldest(store, now),
+                store.coldText(now),
+                store.condemnedText(),
+                Objects.requireNonNullElse(
+                        store.progress()
+                                .map(known -> known.reports().catalog().progress())
+                                .orNull(),
+                        ""));
         Stream.concat(remarks, causes.stream())
                 .filter(text -> !text.isEmpty())
                 .forEach(text -> notes.add(store.name() + ": " + text));
@@ -104,7 +111,7 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
         StrandedFiles stranded = Objects.requireNonNull(volume.stranded());
         if (stranded.count() > 0) {
             notes.add(Counted.of(stranded.count(), "released file is", "released files are")
-                    + " only in stores that are no longer used; see 'scoutfs archive store list'");
+                    + " only in stores that are no longer used; see 'scoutfs status --long'");
         }
     }
 

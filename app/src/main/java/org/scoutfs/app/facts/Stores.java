@@ -2,9 +2,7 @@ package org.scoutfs.app.facts;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,19 +18,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ArchiveTrouble;
-import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskState;
-import org.scoutfs.archive.agent.FormerOwners;
 import org.scoutfs.archive.agent.FormerOwners.Finding;
 import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.archive.backend.StorageOptions;
 import org.scoutfs.archive.backend.s3.S3Options;
-import org.scoutfs.archive.hosts.Stamps;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.Storages;
-import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.MountedVolume;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.bulk.FileFacts;
@@ -47,8 +41,7 @@ import org.scoutfs.host.Host;
 import org.scoutfs.libc.OpenFlags;
 
 /**
- * Collects the facts about archive stores for {@code status}, {@code archive status}, {@code top}, the metrics and the
- * page. Thread-safe.
+ * Gathers the {@link ArchiveStatus}. Thread-safe.
  *
  * <p>Requests to buckets cost money and time. So a bucket is polled only after a rest, and a directory each time. The
  * last answer to each question stands until the next one comes or is long overdue, so that a host that is merely slow
@@ -61,13 +54,10 @@ public final class Stores {
     /** The first poll also loads classes, which takes many seconds on a busy host. */
     private static final long START_TIMEOUT_MS = 20_000;
 
-    /** How long {@code archive status} waits for an answer. It is the command that other warnings refer to. */
-    private static final long PATIENT_MS = 600_000;
-
     /** A service that polls all day gives a bucket this rest. A poll takes about a dozen requests. */
     public static final long SERVICE_REST_MS = 300_000;
 
-    private static final String NO_VOLUME = "the store belongs to a volume that is not examined here";
+    static final String NO_VOLUME = "the store belongs to a volume that is not examined here";
 
     private final List<String> names;
     private final long timeoutMs;
@@ -77,8 +67,8 @@ public final class Stores {
     private final TimedCalls<Boolean> questions = new TimedCalls<>();
     private final Answers<VolumeArchive> lists = new Answers<>("reading the volume's list of stores");
     private final Answers<ArchiveProgress> states = new Answers<>(Unanswered.READING_STORE);
-    private final Answers<ArchiveBacklog> backlogs = new Answers<>("counting the files that the store lacks");
-    private final Answers<Map<Long, Finding>> formerOwners = new Answers<>("checking which volume owns the store");
+    private final Answers<Comparison> comparisons = new Answers<>("counting the files that the store lacks");
+
     private final Answers<DiskState> disks = new Answers<>("reading the volume's use of space");
 
     /** The last list that each volume has given, by fsid. These stores are still polled while their volume fails. */
@@ -87,36 +77,13 @@ public final class Stores {
     /** Is held for a whole poll, so that a caller does not take the questions of another for timeouts. */
     private final ReentrantLock polling = new ReentrantLock();
 
+    private boolean detailed;
     private boolean started;
 
     /** When the latest poll began. Ages count up to then, so that no answer expires during its own poll. */
     private long pollNanos;
 
     private record Answer<T>(Fact<T> fact, long nanos) {}
-
-    /**
-     * The result of one poll. An answer that comes later does not change it.
-     *
-     * @param volumes by fsid
-     * @param unlisted the fsids of the volumes whose stores are missing, because they have not said which they have
-     * @param warnings the problems of volumes that {@code stores} does not show; each unlisted volume has one
-     */
-    public record Poll(
-            List<StoreFacts> stores,
-            SortedMap<String, Fact<VolumeArchive>> volumes,
-            Set<String> unlisted,
-            List<Problem> warnings) {
-        /**
-         * Returns the problems of these stores and their volumes, and of some mounts and scrubs; the urgent ones first.
-         */
-        public List<Problem> problems(List<MountFacts> mounts, List<ScrubFacts> scrubs, long nowSeconds) {
-            Stream<List<Problem>> others = Stream.of(Problem.of(mounts, stores, nowSeconds), warnings);
-            return Stream.concat(others, scrubs.stream().map(ScrubFacts::problems))
-                    .flatMap(List::stream)
-                    .sorted(Comparator.comparing(problem -> !problem.urgent()))
-                    .toList();
-        }
-    }
 
     /**
      * A store to poll.
@@ -128,18 +95,6 @@ public final class Stores {
         StorageOptions options() {
             return owner == null ? new S3Options() : new S3Options().forMount(owner.mountPoint());
         }
-    }
-
-    /**
-     * A volume to poll.
-     *
-     * @param list reads its archive; null while a request to the volume might hang
-     */
-    private record Mounted(String mountPoint, @Nullable Question<VolumeArchive> list) {}
-
-    /** A question to an open store. */
-    interface StoreQuestion<T> {
-        T ask(ArchiveStore store, Host host) throws FsException, IOException;
     }
 
     /** Stores and time, which tests replace. */
@@ -154,47 +109,39 @@ public final class Stores {
             }
         }
 
-        VolumeArchive archive(String mountPoint) throws FsException {
-            return VolumeArchive.read(mountPoint);
+        VolumeArchive archive(String mountPoint, boolean detailed) throws FsException {
+            return VolumeArchive.read(mountPoint, detailed);
         }
 
-        <T> T ask(Target target, StoreQuestion<T> question) throws FsException, IOException {
+        private static ArchiveStore open(Target target, Host host) throws FsException, IOException {
             if (Storages.isForbidden(target.place)) {
                 throw new FsException(Errno.EACCES);
             }
-            try (Host host = Host.system();
-                    ArchiveStore store = Storages.openControl(target.place, target.options(), host)) {
-                if (target.owner != null && target.owner.store().id() != store.id()) {
-                    throw new IOException(target.shown + " holds another store than the one that the volume expects");
-                }
-                return question.ask(store, host);
+            ArchiveStore store = Storages.openControl(target.place, target.options(), host);
+            if (target.owner != null && target.owner.store().id() != store.id()) {
+                store.close();
+                throw new IOException(target.shown + " holds another store than the one that the volume expects");
             }
+            return store;
         }
 
         ArchiveProgress progress(Target target) throws FsException, IOException {
-            ArchiveProgress progress = ask(target, (store, host) -> ArchiveProgress.of(store, host.clock()));
-            // A store shows no damage until it is verified.
-            return progress.verification() == null
-                    ? progress.with(ArchiveTrouble.UNVERIFIED, "no verification of this store is on record")
-                    : progress;
+            try (Host host = Host.system();
+                    ArchiveStore store = open(target, host)) {
+                ArchiveProgress progress = ArchiveProgress.of(store, host.clock());
+                // A store shows no damage until it is verified.
+                return progress.verification() == null
+                        ? progress.with(ArchiveTrouble.UNVERIFIED, "no verification of this store is on record")
+                        : progress;
+            }
         }
 
-        /** Also checks that this host sees the store, and no copy of it. Only the store's volume can tell. */
-        ArchiveBacklog backlog(Target target, Map<Long, String> mountPoints) throws FsException, IOException {
-            return ask(target, (store, host) -> {
-                String mountPoint = mountPoints.get(store.fsid());
-                if (mountPoint == null) {
-                    throw new FsException(Errno.ENOENT, NO_VOLUME);
-                }
-                try (Volume volume = new MountedVolume(mountPoint)) {
-                    new Stamps(volume, store, host).requireLatest();
-                    return ArchiveBacklog.of(volume, store);
-                }
-            });
-        }
-
-        Map<Long, Finding> formerOwners(Target target, Map<Long, String> mountPoints) throws FsException, IOException {
-            return mountPoints.isEmpty() ? Map.of() : ask(target, (store, _) -> FormerOwners.of(store, mountPoints));
+        Comparison compare(Target target, Map<Long, String> mountPoints, boolean detailed)
+                throws FsException, IOException {
+            try (Host host = Host.system();
+                    ArchiveStore store = open(target, host)) {
+                return Comparison.of(store, mountPoints, detailed, host);
+            }
         }
 
         DiskState disk(String mountPoint) throws FsException {
@@ -213,7 +160,7 @@ public final class Stores {
     }
 
     /**
-     * @param names directories, or {@code s3://BUCKET/PREFIX}; none for the stores that the mounted volumes know
+     * @param names names or places of stores; none for the stores that the mounted volumes know
      * @param timeoutMs how long stores and volumes have for their answers
      * @param restMs between two looks at what a store lacks, which open some hundred files
      * @param bucketRestMs between two polls of a bucket
@@ -224,48 +171,24 @@ public final class Stores {
 
     public Stores(List<String> names, long timeoutMs, long restMs, long bucketRestMs, Source source) {
         this.bucketRestNanos = TimeUnit.MILLISECONDS.toNanos(bucketRestMs);
-        this.names = names.stream().map(Storages::displayName).distinct().toList();
+        this.names = List.copyOf(names);
         this.timeoutMs = timeoutMs;
         this.restNanos = TimeUnit.MILLISECONDS.toNanos(restMs);
         this.source = source;
     }
 
-    /** Polls once for a command that has opened a volume and some stores with its own options. */
-    public static Poll read(String mountPoint, long fsid, StoreSet opened) throws InterruptedException {
-        Map<String, Question<ArchiveStore>> places = new LinkedHashMap<>();
-        opened.all().forEach(store -> places.put(Storages.displayName(store.location()), () -> store));
-        opened.missing()
-                .forEach(store ->
-                        places.putIfAbsent(Storages.displayName(StorageKinds.withoutOptions(store.place())), () -> {
-                            throw store.why();
-                        }));
-        Source source = new Source() {
-            @Override
-            <T> T ask(Target target, StoreQuestion<T> question) throws FsException, IOException {
-                return question.ask(
-                        Objects.requireNonNull(places.get(target.shown)).ask(), opened.host());
-            }
-        };
-        Mounted volume = new Mounted(mountPoint, () -> source.archive(mountPoint));
-        return new Stores(List.copyOf(places.keySet()), PATIENT_MS, 0, 0, source)
-                .poll(Map.of(HexFormat.of().toHexDigits(fsid), volume), false);
+    /** Lets the polls name users' files too. Call it before the first poll. */
+    public Stores withDetails() {
+        detailed = true;
+        return this;
     }
 
     /** @param mounts of this host */
-    public Poll read(List<MountFacts> mounts) throws InterruptedException {
-        Map<String, Mounted> volumes = new TreeMap<>();
-        for (MountFacts mount : mounts) {
-            String path = mount.mountPoint();
-            if (mount.isUp() && mayBeAsked(mount)) {
-                volumes.put(
-                        mount.fsid(),
-                        new Mounted(
-                                path,
-                                () -> source.hasArchive(mount) ? source.archive(path) : VolumeArchive.none(path)));
-            } else if (mount.isUp()) {
-                volumes.putIfAbsent(mount.fsid(), new Mounted(path, null));
-            }
-        }
+    public ArchiveStatus read(List<MountFacts> mounts) throws InterruptedException {
+        Map<String, MountFacts> volumes = new TreeMap<>();
+        mounts.stream()
+                .filter(MountFacts::isUp)
+                .forEach(mount -> volumes.merge(mount.fsid(), mount, (first, next) -> mayBeAsked(next) ? next : first));
         polling.lockInterruptibly();
         try {
             return poll(volumes, Problem.of(mounts).stream().anyMatch(Problem::urgent));
@@ -275,13 +198,17 @@ public final class Stores {
     }
 
     /** @param urgent whether a problem is to be reported soon, which may be the reason why a volume does not answer */
-    private Poll poll(Map<String, Mounted> volumes, boolean urgent) throws InterruptedException {
+    private ArchiveStatus poll(Map<String, MountFacts> volumes, boolean urgent) throws InterruptedException {
         Map<Long, String> mountPoints = new HashMap<>();
         Map<String, Callable<Boolean>> calls = new LinkedHashMap<>();
-        volumes.forEach((fsid, volume) -> {
-            if (volume.list != null) {
-                mountPoints.put(Long.parseUnsignedLong(fsid, 16), volume.mountPoint);
-                lists.addCall(calls, fsid, volume.list);
+        volumes.forEach((fsid, mount) -> {
+            String path = mount.mountPoint();
+            if (mayBeAsked(mount)) {
+                mountPoints.put(Long.parseUnsignedLong(fsid, 16), path);
+                lists.addCall(
+                        calls,
+                        fsid,
+                        () -> source.hasArchive(mount) ? source.archive(path, detailed) : VolumeArchive.none(path));
             }
         });
         long startMs = started ? 0 : source.startTimeoutMs();
@@ -306,9 +233,9 @@ public final class Stores {
             if (cause != null && names.isEmpty()) {
                 unlisted.add(fsid);
                 warnings.add(
-                        volume.list == null
+                        !mayBeAsked(volume)
                                 ? Problem.notAsked(fsid)
-                                : Problem.unexamined("volume " + fsid, cause).forMount(volume.mountPoint));
+                                : Problem.unexamined("volume " + fsid, cause).forMount(volume.mountPoint()));
             }
             VolumeArchive last = ofVolumes.get(fsid);
             if (last != null) {
@@ -320,14 +247,16 @@ public final class Stores {
         List<StoreFacts> found = targets.stream()
                 .map(target -> facts(target, mountPoints, archives))
                 .toList();
-        return new Poll(
-                found.stream().map(store -> withFormerOwners(store, found)).toList(), archives, unlisted, warnings);
+        return new ArchiveStatus(
+                TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis()),
+                found.stream().map(store -> withFormerOwners(store, found)).toList(),
+                archives,
+                unlisted,
+                warnings);
     }
 
     private List<Target> targets() {
-        if (!names.isEmpty()) {
-            return names.stream().map(name -> new Target(name, name, null)).toList();
-        }
+
         Map<String, Target> all = new LinkedHashMap<>();
         for (VolumeArchive volume : ofVolumes.values()) {
             for (KnownStore store : volume.settings().stores()) {
@@ -339,7 +268,23 @@ public final class Stores {
                 }
             }
         }
-        return List.copyOf(all.values());
+        if (names.isEmpty()) {
+            return List.copyOf(all.values());
+        }
+        return names.stream()
+                .flatMap(name -> {
+                    String place = Storages.displayName(name);
+                    List<Target> known = all.values().stream()
+                            .filter(target -> target.shown.equals(place)
+                                    || Objects.requireNonNull(target.owner)
+                                            .store()
+                                            .name()
+                                            .equals(name))
+                            .toList();
+                    return known.isEmpty() ? Stream.of(new Target(place, place, null)) : known.stream();
+                })
+                .distinct()
+                .toList();
     }
 
     /** Asks the questions that are due, all at once, and waits for their answers. */
@@ -352,12 +297,11 @@ public final class Stores {
             if (!Storages.isRemote(path) || states.isDue(path)) {
                 states.addCall(ofStores, path, () -> source.progress(target));
             }
-            Map<String, Callable<Boolean>> ofBoth = Storages.isRemote(path) ? ofStores : ofMounts;
-            if (formerOwners.isDue(path)) {
-                formerOwners.addCall(ofBoth, path, () -> source.formerOwners(target, mountPoints));
-            }
-            if (backlogs.isDue(path)) {
-                backlogs.addCall(ofBoth, path, () -> source.backlog(target, mountPoints));
+            if (comparisons.isDue(path)) {
+                comparisons.addCall(
+                        Storages.isRemote(path) ? ofStores : ofMounts,
+                        path,
+                        () -> source.compare(target, mountPoints, detailed));
             }
         }
         if (!targets.isEmpty()) {
@@ -372,11 +316,8 @@ public final class Stores {
     private StoreFacts facts(Target target, Map<Long, String> mountPoints, Map<String, Fact<VolumeArchive>> archives) {
         Fact<ArchiveProgress> state = states.recent(target.shown);
         ArchiveProgress progress = state.orNull();
-        // A store that is only lent to a volume of this host has no backlog here.
-        boolean foreign = progress != null && !mountPoints.containsKey(progress.fsid());
-        Fact<ArchiveBacklog> backlog =
-                foreign ? Fact.unavailable(NO_VOLUME) : state.flatMap(_ -> backlogs.recent(target.shown));
-        Unanswered cause = backlog.cause();
+        Fact<Comparison> comparison = state.flatMap(_ -> comparisons.recent(target.shown));
+        Unanswered cause = comparison.cause();
         if (cause != null && cause.kind() == Unanswered.Kind.OTHER_COPY) {
             state = new Fact.Unknown<>(cause);
         }
@@ -389,14 +330,27 @@ public final class Stores {
                 && last.marksOf(entry.id()).protection().isPublic()) {
             state = state.map(known -> known.with(ArchiveTrouble.EXPOSED, "the bucket answers without keys"));
         }
+        // The report of an agent that has ended says nothing about the present.
+        List<String> unreadable = progress == null
+                ? List.of()
+                : progress.reports().unreadable().stream()
+                        .filter(mount -> last == null
+                                || last.roster().agents().stream()
+                                        .anyMatch(agent -> agent.who().mount().equals(mount)))
+                        .toList();
+        if (!unreadable.isEmpty()) {
+            state = state.map(known -> known.with(
+                    ArchiveTrouble.STORE,
+                    "the report of the agent of " + unreadable.getFirst()
+                            + " cannot be read; restart that agent with this release"));
+        }
         return new StoreFacts(
                 target.shown,
                 last == null || entry == null ? target.owner : new StoreFacts.Owner(last.mountPoint(), entry),
                 state,
-                backlog,
+                comparison,
                 mountPoint == null ? Fact.unavailable(NO_VOLUME) : disks.recent(mountPoint),
-                fsid == null ? Fact.unavailable(NO_VOLUME) : Objects.requireNonNull(archives.get(fsid)),
-                formerOwners.recent(target.shown));
+                fsid == null ? Fact.unavailable(NO_VOLUME) : Objects.requireNonNull(archives.get(fsid)));
     }
 
     /**
@@ -438,8 +392,8 @@ public final class Stores {
 
     /** A volume that has lost a store is archived no more, unless another one of the stores is its own. */
     private StoreFacts withFormerOwners(StoreFacts store, List<StoreFacts> all) {
-        Map<Long, Finding> former =
-                new TreeMap<>(Objects.requireNonNullElse(store.formerOwners().orNull(), Map.of()));
+        Map<Long, Finding> former = new TreeMap<>();
+        store.comparison().ifKnown(known -> former.putAll(known.formerOwners()));
         all.stream()
                 .map(other -> other.progress().orNull())
                 .filter(Objects::nonNull)

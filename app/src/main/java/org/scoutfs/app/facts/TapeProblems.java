@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.CartridgeRecord;
@@ -13,7 +14,7 @@ import org.scoutfs.archive.tape.TapeStores;
 import org.scoutfs.libc.ShownText;
 
 /** What is wrong with the drives and cartridges of a tape store. */
-public final class TapeProblems {
+final class TapeProblems {
     /** In place of the advice for a store that is full: a tape store is not enlarged. */
     static final String RETRIED = "remove the cause; the agent tries again by itself";
 
@@ -24,19 +25,40 @@ public final class TapeProblems {
 
     private TapeProblems() {}
 
-    /** Empty for other stores. Files that wait for a cartridge are among the troubles of the store. */
-    public static List<Problem> of(String where, ArchiveProgress progress) {
+    /** The barcodes of the cartridges that were declared lost, and of those that a rebuild has not read. */
+    record Losses(List<String> lost, List<String> unseen) {
+        static Losses read(ArchiveStore store) throws IOException {
+            List<CartridgeRecord> all = TapeStores.data(store).cartridges().all();
+            return new Losses(
+                    CartridgeRecord.barcodes(all, CartridgeRecord.State.LOST),
+                    CartridgeRecord.barcodes(all, CartridgeRecord.State.UNSEEN));
+        }
+    }
+
+    /**
+     * Returns nothing for other stores. Files that wait for a cartridge are among the troubles of the store.
+     *
+     * @param recorded what the store's records say; null to take the agent's report, which may be some seconds old
+     */
+    static List<Problem> of(String where, ArchiveProgress progress, @Nullable Losses recorded) {
         TapeProgress tape = TapeProgress.of(progress);
         LibraryReport library = tape == null ? null : tape.library();
-        if (library == null) {
-            return tape == null ? List.of() : List.of(Alert.TAPE_UNSERVED.problem(where, ""));
-        }
         List<Problem> found = new ArrayList<>();
+        if (recorded != null) {
+            found.addAll(losses(where, recorded.lost, recorded.unseen));
+        } else if (library != null) {
+            found.addAll(losses(where, library.counts().lost(), library.counts().unseen()));
+        }
+        if (library == null) {
+            if (tape != null && progress.agent() != ArchiveProgress.Agent.MISSING) {
+                found.add(Alert.TAPE_UNSERVED.problem(where, ""));
+            }
+            return found;
+        }
         List<String> wanted = library.stock().wanted();
         if (!wanted.isEmpty()) {
             found.add(Alert.CARTRIDGE_WANTED.problem(where, "", cartridges(wanted), named(wanted)));
         }
-        found.addAll(losses(where, library.counts().lost(), library.counts().unseen()));
         library.failures().forEach(failure -> found.add(Alert.TAPE_DEVICE_FAILS.problem(where, failure)));
         List<String> disabled = library.counts().onlyDisabled();
         if (!disabled.isEmpty()) {
@@ -46,8 +68,8 @@ public final class TapeProblems {
                     false,
                     where,
                     "a cartridge is disabled: " + named(disabled),
-                    "when it may be loaded again, run " + TapeStores.command("close", where, arguments(disabled))
-                            + ", or 'open' to write on it too"));
+                    "when it may be loaded again, run 'scoutfs tape set --store STORE --state closed "
+                            + arguments(disabled) + "', or '--state open' to write on it too"));
         }
         List<String> suspect = library.counts().suspect().stream()
                 .filter(barcode -> !disabled.contains(barcode))
@@ -71,23 +93,6 @@ public final class TapeProblems {
         return found;
     }
 
-    /**
-     * Returns the problems with the lost cartridges of one tape store taken from its records. The agent's report of
-     * them may be some seconds old, or missing.
-     */
-    public static List<Problem> withPresentLosses(List<Problem> reported, ArchiveStore store) throws IOException {
-        List<CartridgeRecord> all = TapeStores.data(store).cartridges().all();
-        List<Problem> found = losses(
-                store.location(),
-                CartridgeRecord.barcodes(all, CartridgeRecord.State.LOST),
-                CartridgeRecord.barcodes(all, CartridgeRecord.State.UNSEEN));
-        reported.stream()
-                .filter(problem -> !problem.alert().equals(Alert.CARTRIDGE_LOST.alertName())
-                        || !problem.where().equals(store.location()))
-                .forEach(found::add);
-        return found;
-    }
-
     private static List<Problem> losses(String where, List<String> lost, List<String> unseen) {
         List<Problem> found = new ArrayList<>();
         if (!lost.isEmpty()) {
@@ -102,8 +107,8 @@ public final class TapeProblems {
                     where,
                     named(unseen),
                     "not read since the store was rebuilt",
-                    "insert it and run 'scoutfs tape rebuild --store STORE'; if it is gone, 'scoutfs tape"
-                            + " lose' and 'repack'"));
+                    "insert it and run 'scoutfs tape rebuild --store STORE'; if it is gone, 'scoutfs tape set"
+                            + " --state lost' and 'repack'"));
         }
         return found;
     }

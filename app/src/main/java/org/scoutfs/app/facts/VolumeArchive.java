@@ -30,6 +30,7 @@ import org.scoutfs.error.FsException;
  * @param searching whether a store is lost, and it is not known yet which files only that store had
  * @param gaps the rules that have no store
  * @param heldUp why files that are due are not released for lack of copies, and the remedy; else empty
+ * @param named null unless details were asked for
  */
 public record VolumeArchive(
         String mountPoint,
@@ -39,34 +40,37 @@ public record VolumeArchive(
         @Nullable StrandedFiles stranded,
         boolean searching,
         List<RuleStores.Gap> gaps,
-        String heldUp) {
+        String heldUp,
+        @Nullable NamedFiles named) {
     /** Something that waits for the administrator. */
     record Decision(String reason, String advice) {}
 
     VolumeArchive(String mountPoint, ArchiveSettings settings, Roster roster, Map<Long, StoreMarks> marks) {
-        this(mountPoint, settings, roster, marks, null, false, List.of(), "");
+        this(mountPoint, settings, roster, marks, null, false, List.of(), "", null);
     }
 
     static VolumeArchive none(String mountPoint) {
         return new VolumeArchive(mountPoint, ArchiveSettings.NONE, Roster.EMPTY, Map.of());
     }
 
-    static VolumeArchive read(String mountPoint) throws FsException {
+    static VolumeArchive read(String mountPoint, boolean detailed) throws FsException {
         try (Volume volume = new MountedVolume(mountPoint)) {
             ArchiveSettings settings = ArchiveSettings.read(volume);
+            StrandedFiles stranded = StrandedFiles.read(volume, settings);
             return new VolumeArchive(
                     mountPoint,
                     settings,
                     Roster.read(volume),
                     StoreMarks.read(volume, settings.ids(KnownStore.State::isUsable)),
-                    StrandedFiles.read(volume, settings),
+                    stranded,
                     StrandedFiles.areUnknown(volume, settings),
                     RuleStores.read(volume, settings).gaps(),
-                    HeldUp.read(volume, settings));
+                    HeldUp.read(volume, settings),
+                    detailed ? NamedFiles.of(volume, stranded) : null);
         }
     }
 
-    StoreMarks marksOf(long store) {
+    public StoreMarks marksOf(long store) {
         return marks.getOrDefault(store, StoreMarks.NONE);
     }
 
@@ -83,11 +87,11 @@ public record VolumeArchive(
         if (searching) {
             found.add(Problem.searching(fsid));
         }
-        if (settings.hasFewerStores()) {
+        if (settings.activeStores() < wantedStores()) {
             found.add(Alert.ARCHIVE_FEWER_COPIES.problem(
                     "volume " + fsid,
-                    "the volume has " + Counted.of(settings.activeStores(), "active store") + ", and had "
-                            + settings.wantedStores()));
+                    "min-copies is " + wantedStores() + ", but the volume has "
+                            + Counted.of(settings.activeStores(), "active store")));
         }
         if (!withoutKeyCopy().isEmpty()) {
             found.add(Alert.ARCHIVE_KEY_UNCONFIRMED.problem(
@@ -112,15 +116,6 @@ public record VolumeArchive(
                     "add a store with 'scoutfs archive store add', or accept one copy with 'scoutfs archive settings"
                             + " -p MOUNT --min-copies 1'"));
         }
-        long copies = settings.value(Setting.MIN_COPIES);
-        if (open.isEmpty()
-                && settings.values().containsKey(Setting.MIN_COPIES)
-                && copies > Math.max(1, settings.activeStores())) {
-            open.add(new Decision(
-                    "min-copies is " + copies + ", but the volume has "
-                            + Counted.of(settings.activeStores(), "active store"),
-                    "add a store with 'scoutfs archive store add'"));
-        }
         for (String name : names(store -> FailureDomain.ofPlace(store.place()).equals(FailureDomain.MEMORY))) {
             open.add(new Decision(
                     "the store " + name + " is in memory, and the next boot destroys it",
@@ -143,10 +138,22 @@ public record VolumeArchive(
                 && marksOf(store.id()).retirement().isEmpty())) {
             open.add(new Decision(
                     "the retirement of " + name + " has stopped",
-                    "finish it with 'scoutfs archive store retire -p MOUNT " + name + "', or take the store back with"
-                            + " 'scoutfs archive store add'"));
+                    "finish it with 'scoutfs archive store retire -p MOUNT " + name
+                            + "', or take the store back with 'scoutfs archive store accept -p MOUNT " + name + "'"));
         }
         return open;
+    }
+
+    /**
+     * Returns how many active stores the volume should have. The default of min-copies counts only after a store was
+     * lost or retired, because a new volume begins with one store.
+     */
+    public long wantedStores() {
+        long copies = settings.value(Setting.MIN_COPIES);
+        boolean chosen = settings.values().containsKey(Setting.MIN_COPIES) && copies > 1;
+        return chosen || !settings.ids(KnownStore.State::isEnded).isEmpty()
+                ? copies
+                : Math.min(copies, settings.activeStores());
     }
 
     /** Returns how many things wait for the administrator. */

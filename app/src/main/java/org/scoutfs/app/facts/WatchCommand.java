@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
 public abstract class WatchCommand extends CommandWithHelp implements Callable<Integer> {
     @Option(
             names = {"-s", "--store"},
-            paramLabel = "DIR",
+            paramLabel = "STORE",
             description =
-                    "Show this archive store, and not those that the volumes know. The option may be given more than"
+                    "Show only this archive store, given by its name or its place. The option may be given more than"
                             + " once.")
     protected List<String> stores = new ArrayList<>();
 
@@ -38,7 +38,8 @@ public abstract class WatchCommand extends CommandWithHelp implements Callable<I
 
     /** They may go away later. */
     protected final void checkStores() {
-        stores.forEach(store -> check(Storages.hasPlace(store), "--store: there is no directory '" + store + "'"));
+        stores.forEach(store -> check(
+                !store.contains("/") || Storages.hasPlace(store), "--store: there is no directory '" + store + "'"));
     }
 
     /** The same for mounts and stores. */

@@ -110,7 +110,7 @@ public final class LocksCommand extends ListingCommand {
         Path real = inTime(failure, () -> LocalMounts.real(wanted));
         MountTable.Entry entry = inTime(failure, MountTable::read).around(real);
         if (entry == null || !LocalMounts.isOurs(entry)) {
-            throw new FsException(Errno.EINVAL, name + " is not in a scoutfs volume; 'scoutfs mounts' shows them");
+            throw new FsException(Errno.EINVAL, name + " is not in a scoutfs volume; 'scoutfs status' shows them");
         }
         MountFacts mount = mounts.stream()
                 .filter(each -> each.isUp() && serves(each, entry))

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.scoutfs.app.facts.ArchiveFigures;
+import org.scoutfs.app.facts.ArchiveStatus;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.ScrubFiles;
 import org.scoutfs.app.facts.StoreFacts;
@@ -79,13 +80,13 @@ final class Collector {
                 }
             }
         }
-        Stores.Poll poll = stores.read(mounts);
+        ArchiveStatus poll = stores.read(mounts);
         poll.volumes().forEach((fsid, volume) -> {
             Labels labels = Labels.NONE.with("fsid", fsid);
             samples.add(Metric.STORES_UNKNOWN, labels, poll.unlisted().contains(fsid));
             volume.ifKnown(archive -> {
                 samples.add(Metric.STORES_ACTIVE, labels, archive.settings().activeStores());
-                samples.add(Metric.STORES_WANTED, labels, archive.settings().wantedStores());
+                samples.add(Metric.STORES_WANTED, labels, archive.wantedStores());
                 samples.add(Metric.RULES_WITHOUT_STORE, labels, archive.gaps().size());
                 samples.add(Metric.OPEN_DECISIONS, labels, archive.openDecisions());
                 samples.add(
@@ -98,10 +99,9 @@ final class Collector {
                         archive.lessProtected().size());
             });
         });
-        List<StoreFacts> found = poll.stores();
-        found.forEach(store -> add(store, samples));
-        ArchiveFigures.of(found).forEach(volume -> add(volume, samples));
-        for (ScrubFacts scrub : ScrubFacts.read(ScrubFiles.DIRECTORY, mounts, System.currentTimeMillis() / 1000)) {
+        poll.stores().forEach(store -> add(store, samples));
+        poll.figures().forEach(volume -> add(volume, samples));
+        for (ScrubFacts scrub : ScrubFacts.read(ScrubFiles.DIRECTORY, mounts, poll.seconds())) {
             Labels labels = Labels.NONE.with("fsid", scrub.fsid()).with("subject", scrub.subject());
             if (scrub.last().isKnown()) {
                 samples.add(Metric.SCRUB_BEGAN, labels, scrub.last().beganSeconds());
@@ -118,8 +118,8 @@ final class Collector {
         samples.addKnown(Metric.DISK_ONLY, labels, volume.diskOnlyBytes(), 1);
         samples.addKnown(Metric.ARCHIVED, labels, volume.archivedBytes(), 1);
         samples.addKnown(Metric.OFFLINE, labels, volume.offlineBytes(), 1);
-        samples.add(Metric.ARCHIVING, labels, volume.rates().archiving());
-        samples.add(Metric.STAGING, labels, volume.rates().staging());
+        samples.add(Metric.ARCHIVING, labels, volume.archivingRate());
+        samples.add(Metric.STAGING, labels, volume.stagingRate());
         samples.addKnown(Metric.BACKLOG_TIME, labels, volume.backlogSeconds(), 1);
         samples.add(Metric.MAKES_ROOM, labels, volume.makesRoom());
         samples.add(Metric.NO_ROOM, labels, !volume.obstacle().isEmpty());

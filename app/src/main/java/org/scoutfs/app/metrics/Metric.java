@@ -124,7 +124,8 @@ public enum Metric {
     STORES_WANTED(
             Type.GAUGE,
             "volume_stores_wanted",
-            "Active stores that the volume had before it lost one, until one is added or fewer are accepted."),
+            "Active stores that the setting min-copies asks for. Its default counts only after a store was lost or"
+                    + " retired."),
     RULES_WITHOUT_STORE(Type.GAUGE, "volume_rules_without_store", "Rules whose files have no store to go to."),
     OPEN_DECISIONS(Type.GAUGE, "volume_open_decisions", "Things in the archive that wait for the administrator."),
     KEYS_UNCONFIRMED(

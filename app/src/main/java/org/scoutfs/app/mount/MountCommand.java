@@ -132,7 +132,7 @@ public final class MountCommand extends CommandWithHelp implements Callable<Inte
                 throw new FsException(
                         Errno.EINVAL,
                         "no scoutfs volume is mounted on '" + NameText.of(directory)
-                                + "'; 'scoutfs mounts' shows where they are");
+                                + "'; 'scoutfs status' shows where they are");
             }
             long cleared = words.cleared();
             for (MountFlag flag : MountFlag.values()) {

@@ -116,7 +116,7 @@ public final class RestartCommand extends CommandWithHelp implements Callable<In
         if (entry == null) {
             throw new FsException(
                     Errno.EINVAL,
-                    "no scoutfs volume is mounted on " + name + "; 'scoutfs mounts' shows where they are");
+                    "no scoutfs volume is mounted on " + name + "; 'scoutfs status' shows where they are");
         }
         RunningDaemon daemon = owner(entry, ours());
         if (daemon == null && FuseAccess.isRoot() && MountOwner.of(entry) == null) {

@@ -102,7 +102,7 @@ public final class Unmount {
 
     /** A mount may be off its directory already and still have to leave the cluster, or not be on it yet. */
     private void awaitAbsent() throws FsException, InterruptedException {
-        String instead = "; 'scoutfs mounts' shows where they are";
+        String instead = "; 'scoutfs status' shows where they are";
         for (MountFacts mount : MountFacts.all(MountFacts.RUN)) {
             String state = mount.mountPoint().equals(name()) ? mount.get("state") : "";
             String pid = mount.get("pid");

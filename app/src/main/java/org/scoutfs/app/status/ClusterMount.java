@@ -19,10 +19,14 @@ import org.scoutfs.common.output.Row;
  * @param rid of the mount; empty if there is none
  * @param address IP address of its host; empty if it is not known
  * @param slot -1 if it has none
- * @param ident name of its directory below {@code /run/scoutfs}; empty if it is on another host
- * @param mountPoint empty if it is on another host or does not answer; users' text
+ * @param here null if it is on another host
  */
-record ClusterMount(String rid, String address, int slot, Role role, String ident, String mountPoint) implements Row {
+record ClusterMount(
+        String rid,
+        String address,
+        int slot,
+        Role role,
+        @Nullable MountFacts here) implements Row {
     /** What it does in its cluster. */
     enum Role {
         LEADER("leads"),
@@ -65,7 +69,7 @@ record ClusterMount(String rid, String address, int slot, Role role, String iden
             });
             for (int slot : state.slots().keySet()) {
                 if (!taken.contains(slot)) {
-                    found.add(new ClusterMount("", state.config().slot(slot).dotted(), slot, Role.MISSING, "", ""));
+                    found.add(new ClusterMount("", state.config().slot(slot).dotted(), slot, Role.MISSING, null));
                 }
             }
         }
@@ -90,14 +94,14 @@ record ClusterMount(String rid, String address, int slot, Role role, String iden
             String rid, String address, int slot, @Nullable MountFacts here, @Nullable Role elected) {
         Role role = elected != null ? elected : slot >= 0 ? Role.MEMBER : Role.CLIENT;
         if (here == null) {
-            return new ClusterMount(rid, address, slot, role, "", "");
+            return new ClusterMount(rid, address, slot, role, null);
         }
         if (!here.isUp()) {
             role = Role.SILENT;
         } else if (here.get("state").equals("mounting")) {
             role = Role.MOUNTING;
         }
-        return new ClusterMount(rid, address, slot, role, here.ident(), here.mountPoint());
+        return new ClusterMount(rid, address, slot, role, here);
     }
 
     private static int slot(MountFacts mount) {
@@ -105,9 +109,14 @@ record ClusterMount(String rid, String address, int slot, Role role, String iden
         return slot != null && slot.matches("\\d{1,2}") ? Integer.parseInt(slot) : -1;
     }
 
+    /** Returns nothing if it is on another host or does not answer; users' text. */
+    String mountPoint() {
+        return here == null ? "" : here.mountPoint();
+    }
+
     /** Where it is on this host, as far as that is known. */
     String place() {
-        return mountPoint.isEmpty() ? ident : mountPoint;
+        return here != null && mountPoint().isEmpty() ? here.ident() : mountPoint();
     }
 
     @Override
@@ -118,13 +127,24 @@ record ClusterMount(String rid, String address, int slot, Role role, String iden
         if (slot >= 0) {
             to.unsigned("quorum_slot_nr", slot);
         }
-        known(to, "ident", ident);
-        known(to, "mountpoint", mountPoint);
+        if (here != null) {
+            to.text("ident", here.ident());
+            known(to, "mountpoint", mountPoint());
+            number(to, "locks_held", here.get("locks_held"), 1);
+            number(to, "mounted_ms", here.get("mounted_secs"), 1000);
+            number(to, "last_commit_ms", here.get("last_commit_secs"), 1000);
+        }
     }
 
     private static void known(FieldSink to, String name, String value) {
         if (!value.isEmpty()) {
             to.text(name, value);
+        }
+    }
+
+    private static void number(FieldSink to, String name, String value, int factor) {
+        if (!value.isEmpty()) {
+            to.unsigned(name, Math.round(Double.parseDouble(value) * factor));
         }
     }
 }

@@ -2,33 +2,26 @@ package org.scoutfs.app.status;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ArchiveFigures;
+import org.scoutfs.app.facts.ArchiveStatus;
+import org.scoutfs.app.facts.Fact;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.ScrubFiles;
-import org.scoutfs.app.facts.StoreFacts;
-import org.scoutfs.app.facts.StoreTable;
 import org.scoutfs.app.facts.Stores;
+import org.scoutfs.app.facts.VolumeArchive;
 import org.scoutfs.common.mounts.ClusterActivity;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.common.system.HostName;
-import org.scoutfs.common.system.TimedCalls;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.VolumeLayout;
-import org.scoutfs.libc.NameText;
 
 /** Looks at the mounts of this host, their volumes and archives. All threads. */
 final class Observer {
@@ -41,7 +34,6 @@ final class Observer {
     private final Path run;
     private final MountReader host;
     private final Stores stores;
-    private final TimedCalls<Optional<VolumeState>> volumes = new TimedCalls<>();
 
     Observer(Path run, Stores stores) {
         this.run = run;
@@ -52,22 +44,23 @@ final class Observer {
     /** What this host knows itself: for those who look all the time. It names no program. */
     Overview observe() throws InterruptedException {
         List<MountFacts> mounts = host.read();
-        return observe(mounts, stores.read(mounts), List.of(), Map.of());
+        return observe(mounts, stores.read(mounts), List.of(), Map.of(), Selection.ALL);
     }
 
     /**
      * Also what only the daemons of other hosts know, if something waits or file locks do not hold everywhere.
      *
-     * @param path selects the volume that is mounted there; null for all volumes
+     * @param path selects the volume that contains it, or whose metadata device it is; null for all volumes
      */
     Overview observeCluster(@Nullable String path) throws FsException, InterruptedException {
         List<MountFacts> all = host.read();
-        Predicate<MountFacts> selected = path == null ? _ -> true : sameVolume(all, path);
+        Selection selection = path == null ? Selection.ALL : Selection.of(all, path);
+        Predicate<MountFacts> selected = selection::includes;
         List<MountFacts> mounts = all.stream().filter(selected).toList();
-        Stores.Poll archives = stores.read(mounts);
+        ArchiveStatus archives = stores.read(mounts);
         boolean waits =
                 mounts.stream().anyMatch(mount -> mount.figure("fuse_requests_waiting") > 0 && !mount.isUnreadable())
-                        || ArchiveFigures.of(archives.stores()).stream()
+                        || archives.figures().stream()
                                 .anyMatch(archive -> !archive.disk().waiting().isEmpty());
         MountReader cluster = new MountReader(run, List.of("activity", ClusterActivity.FILE), LEADER_TIMEOUT_MS);
         return observe(
@@ -78,25 +71,8 @@ final class Observer {
                                 .filter(selected)
                                 .toList()
                         : List.of(),
-                LocalLockHosts.ask(run, mounts));
-    }
-
-    /**
-     * Selects the mounts of the volume that contains a path. It compares only names, because a request to the volume
-     * could hang. Mounts whose daemons do not answer are always selected, since they cannot say where they are.
-     */
-    private static Predicate<MountFacts> sameVolume(List<MountFacts> mounts, String path) throws FsException {
-        Path wanted = NameText.path(path).toAbsolutePath().normalize();
-        Optional<String> fsid = mounts.stream()
-                .filter(mount -> mount.isUp() && wanted.startsWith(NameText.path(mount.mountPoint())))
-                .max(Comparator.comparingInt(mount -> mount.mountPoint().length()))
-                .map(MountFacts::fsid);
-        if (fsid.isEmpty() && mounts.stream().allMatch(MountFacts::isUp)) {
-            throw new FsException(
-                    Errno.EINVAL,
-                    "no volume is mounted on '" + path + "'; without -p the command shows all mount points");
-        }
-        return mount -> !mount.isUp() || fsid.filter(mount.fsid()::equals).isPresent();
+                LocalLockHosts.ask(run, mounts),
+                selection);
     }
 
     /**
@@ -116,17 +92,20 @@ final class Observer {
      * @param localLocks as {@link LocalLockHosts#ask}
      */
     private Overview observe(
-            List<MountFacts> mounts, Stores.Poll poll, List<MountFacts> cluster, Map<String, List<String>> localLocks)
-            throws InterruptedException {
-        List<StoreFacts> archives = poll.stores();
+            List<MountFacts> mounts,
+            ArchiveStatus poll,
+            List<MountFacts> cluster,
+            Map<String, List<String>> localLocks,
+            Selection selection) {
+
         Map<String, List<MountFacts>> byVolume = mounts.stream()
                 .filter(MountFacts::isUp)
                 .collect(Collectors.groupingBy(MountFacts::fsid, TreeMap::new, Collectors.toList()));
-        Map<String, Callable<Optional<VolumeState>>> questions = new LinkedHashMap<>();
-        byVolume.forEach((fsid, local) -> questions.put(fsid, () -> state(local)));
-        Map<String, Optional<VolumeState>> states = volumes.ask(questions, TIMEOUT_MS);
-        long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
-        List<ScrubFacts> scrubs = ScrubFacts.read(ScrubFiles.DIRECTORY, mounts, now);
+        VolumeState ofDevice = selection.state();
+        if (ofDevice != null) {
+            byVolume.putIfAbsent(ofDevice.id(), List.of());
+        }
+        List<ScrubFacts> scrubs = ScrubFacts.read(ScrubFiles.DIRECTORY, mounts, poll.seconds());
         List<Overview.Volume> found = new ArrayList<>();
         byVolume.forEach((fsid, local) -> {
             // Directories of mounts that do not answer have the first digits of the volume's id.
@@ -140,14 +119,15 @@ final class Observer {
                     .filter(volume -> !volume.isEmpty())
                     .findFirst()
                     .orElse(Map.of());
-            List<ClusterMount> members =
-                    ClusterMount.of(states.getOrDefault(fsid, Optional.empty()).orElse(null), all);
-            ArchiveFigures archive = ArchiveFigures.of(archives).stream()
-                    .filter(some -> some.fsid().equals(fsid))
-                    .findFirst()
-                    .orElse(null);
+            VolumeState state = local.isEmpty() ? ofDevice : VolumeState.of(local);
+            List<ClusterMount> members = ClusterMount.of(state, all);
+            ArchiveFigures archive = poll.figuresOf(fsid);
+            VolumeArchive listed =
+                    poll.volumes().getOrDefault(fsid, Fact.unavailable("")).orNull();
             found.add(new Overview.Volume(
+                    fsid,
                     local,
+                    state,
                     members,
                     Overview.Space.of(figures, "meta", VolumeLayout.LARGE_BLOCK_SIZE),
                     Overview.Space.of(figures, "data", VolumeLayout.SMALL_BLOCK_SIZE),
@@ -156,20 +136,14 @@ final class Observer {
                                     scrub.fsid().equals(fsid) && scrub.last().isKnown())
                             .toList(),
                     archive,
+                    listed,
+                    listed == null || listed.named() == null ? List.of() : StoreDetails.of(listed, poll.stores()),
                     archive == null ? List.of() : SpaceWaiters.of(archive.disk(), members, cluster),
                     localLocks.getOrDefault(fsid, List.of())));
         });
         List<Problem> problems = new ArrayList<>(fencingElsewhere(mounts, cluster));
-        problems.addAll(poll.problems(mounts, scrubs, now));
-        return new Overview(HostName.now(), now, found, archives, StoreTable.of(poll, now), problems);
-    }
-
-    /** Nothing if the metadata device cannot be read. */
-    private static Optional<VolumeState> state(List<MountFacts> local) {
-        try {
-            return Optional.of(VolumeState.of(local));
-        } catch (FsException e) {
-            return Optional.empty();
-        }
+        problems.addAll(poll.problems(mounts, scrubs));
+        problems.addAll(selection.problems());
+        return new Overview(HostName.now(), found, poll, problems);
     }
 }

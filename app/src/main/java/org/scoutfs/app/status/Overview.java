@@ -5,32 +5,26 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ArchiveFigures;
+import org.scoutfs.app.facts.ArchiveStatus;
+import org.scoutfs.app.facts.NamedFiles;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ProblemRow;
 import org.scoutfs.app.facts.ScrubFacts;
-import org.scoutfs.app.facts.StoreFacts;
-import org.scoutfs.app.facts.StoreTable;
+import org.scoutfs.app.facts.VolumeArchive;
 import org.scoutfs.common.mounts.LockReach;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.Row;
 import org.scoutfs.error.Counted;
+import org.scoutfs.quorum.LeaderFinder;
 
 /**
  * How this host and its volumes are at one moment.
  *
  * @param host its name
- * @param seconds Unix time
  * @param problems the urgent ones first
  */
-record Overview(
-        String host,
-        long seconds,
-        List<Volume> volumes,
-        List<StoreFacts> stores,
-        List<StoreTable> tables,
-        List<Problem> problems)
-        implements Row {
+record Overview(String host, List<Volume> volumes, ArchiveStatus archives, List<Problem> problems) implements Row {
     /** How bad it is. */
     enum Level {
         FINE,
@@ -61,29 +55,33 @@ record Overview(
     }
 
     /**
-     * A volume that this host has mounted.
+     * A volume that this host has mounted, or whose metadata device was named.
      *
-     * @param local mounts of this host that answer; at least one
+     * @param local mounts of this host that answer
+     * @param state null if no daemon could read the metadata device
      * @param mounts on all hosts
      * @param metadata null if the metadata device does not answer
      * @param data the same
      * @param scrubs of this host, the last ones
      * @param archive null if it has no store, or does not answer
+     * @param listed what the volume knows of its archive; null if it has not answered
+     * @param stores all stores of the volume; none unless details were asked for
      * @param localLocks a line for each mount of any host whose file locks are local; users' text
      */
     record Volume(
+            String fsid,
             List<MountFacts> local,
+            @Nullable VolumeState state,
             List<ClusterMount> mounts,
             @Nullable Space metadata,
             @Nullable Space data,
             List<ScrubFacts> scrubs,
             @Nullable ArchiveFigures archive,
+            @Nullable VolumeArchive listed,
+            List<StoreDetails> stores,
             List<SpaceWaiters> waiters,
             List<String> localLocks)
             implements Row {
-        String fsid() {
-            return local.getFirst().fsid();
-        }
 
         /** Address and port of who serves it; empty if nobody does, as far as this host knows. */
         String leader() {
@@ -105,7 +103,7 @@ record Overview(
         }
 
         boolean isSecure() {
-            return local.stream().anyMatch(MountFacts::isSecure);
+            return local.stream().anyMatch(MountFacts::isSecure) || state != null && state.secure();
         }
 
         /** How far file locks hold, in words: a line for each mount of this host, or one if they agree. */
@@ -148,6 +146,25 @@ record Overview(
             to.rows("file_locks", local.stream().map(LockReach::of).toList());
             to.texts("local_file_locks", localLocks);
             to.rows("mounts", mounts);
+            if (state != null) {
+                LeaderFinder.Leader elected = state.leader();
+                if (elected != null) {
+                    to.unsigned("leader_slot", elected.slot());
+                    to.unsigned("leader_term", elected.term());
+                }
+                to.unsigned("quorum_config_version", state.config().version());
+                to.rows("slots", QuorumSlot.of(state));
+            }
+            NamedFiles named = listed == null ? null : listed.named();
+            if (listed != null && named != null) {
+                to.rows("stores", stores);
+                to.texts("waiters", named.waiters());
+                to.texts("requests", named.requests());
+                to.unsigned(
+                        "only_in_unused_stores",
+                        listed.stranded() == null ? 0 : listed.stranded().count());
+                to.texts("only_in_unused_stores_files", named.stranded());
+            }
         }
     }
 
@@ -155,18 +172,23 @@ record Overview(
     Overview withoutFileNames() {
         return new Overview(
                 host,
-                seconds,
                 volumes,
-                stores,
-                tables,
+                archives,
                 problems.stream().map(Problem::withoutFileNames).toList());
+    }
+
+    /** Returns the Unix time. */
+    long seconds() {
+        return archives.seconds();
     }
 
     Level level() {
         if (problems.stream().anyMatch(Problem::urgent)) {
             return Level.URGENT;
         }
-        return !problems.isEmpty() ? Level.WARNING : volumes.isEmpty() ? Level.NOTHING : Level.FINE;
+        return !problems.isEmpty()
+                ? Level.WARNING
+                : volumes.stream().allMatch(volume -> volume.local.isEmpty()) ? Level.NOTHING : Level.FINE;
     }
 
     /** For a class in the page, and for programs. */
@@ -179,7 +201,7 @@ record Overview(
         long urgent = problems.stream().filter(Problem::urgent).count();
         return switch (level()) {
             case FINE -> "All is well";
-            case NOTHING -> "No volume is mounted on this host";
+            case NOTHING -> (volumes.isEmpty() ? "No volume is" : "The volume is not") + " mounted on this host";
             case WARNING, URGENT ->
                 Counted.of(problems.size(), "problem") + (urgent > 0 ? ", " + urgent + " urgent" : "");
         };
@@ -187,16 +209,16 @@ record Overview(
 
     @Override
     public String text() {
-        return new OverviewText(this).toString();
+        return new OverviewText(this, false).toString();
     }
 
     @Override
     public void fields(FieldSink to) {
         to.text("host", host);
-        to.unsigned("time", seconds);
+        to.unsigned("time", seconds());
         to.text("state", levelWord());
         to.rows("problems", problems.stream().map(ProblemRow::new).toList());
         to.rows("volumes", volumes);
-        to.rows("archives", stores);
+        to.rows("archives", archives.stores());
     }
 }

@@ -1,8 +1,11 @@
 package org.scoutfs.app.status;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ArchiveFigures;
+import org.scoutfs.app.facts.NamedFiles;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ScrubFacts;
 import org.scoutfs.app.facts.StoreTable;
@@ -18,7 +21,8 @@ final class OverviewText {
     private final long now;
     private final StringBuilder text = new StringBuilder();
 
-    OverviewText(Overview overview) {
+    /** @param detailed whether to add what {@code --long} shows */
+    OverviewText(Overview overview, boolean detailed) {
         now = overview.seconds();
         line(overview.host() + ": " + overview.summary());
         for (Problem problem : overview.problems()) {
@@ -26,8 +30,13 @@ final class OverviewText {
             line((problem.urgent() ? "URGENT   " : "warning  ") + problem.where() + ": " + problem.what());
             line("         " + problem.advice());
         }
-        overview.volumes().forEach(this::volume);
-        for (StoreTable table : overview.tables()) {
+        for (Overview.Volume volume : overview.volumes()) {
+            volume(volume, detailed);
+            if (detailed) {
+                details(volume);
+            }
+        }
+        for (StoreTable table : overview.archives().tables()) {
             line("");
             line(table.mountPoint().isEmpty() ? "other stores" : "stores of " + table.mountPoint());
             table.lines().forEach(row -> text.append("  ").append(row).append('\n'));
@@ -39,11 +48,56 @@ final class OverviewText {
         return text.toString();
     }
 
-    private void volume(Overview.Volume volume) {
+    private void volume(Overview.Volume volume, boolean detailed) {
+        VolumeState state = volume.state();
+        String security = volume.isSecure() ? ", secure" : state == null ? "" : ", open";
         line("");
-        line("volume " + volume.fsid() + " on " + String.join(", ", volume.mountPoints()) + ": "
-                + (volume.leader().isEmpty() ? "no leader" : volume.leader() + " leads")
-                + (volume.isExclusive() ? ", mounted exclusively" : "") + (volume.isSecure() ? ", secure" : ""));
+        if (volume.local().isEmpty() && state != null) {
+            line("volume " + volume.fsid() + ": " + state.leadership() + security);
+        } else {
+            line("volume " + volume.fsid() + " on " + String.join(", ", volume.mountPoints()) + ": "
+                    + (volume.leader().isEmpty() ? "no leader" : volume.leader() + " leads")
+                    + (volume.isExclusive() ? ", mounted exclusively" : "") + security);
+            mounted(volume);
+        }
+        lines(
+                "mounts",
+                Columns.leftAligned(volume.mounts().stream()
+                        .map(mount -> List.of(
+                                mount.address().isEmpty() ? "-" : mount.address(),
+                                mount.slot() < 0 ? "-" : "slot " + mount.slot(),
+                                mount.role().words(),
+                                detailed ? mount.rid() + "  " + mount.place() : mount.place()))
+                        .toList()));
+    }
+
+    private void details(Overview.Volume volume) {
+        VolumeState state = volume.state();
+        if (state != null) {
+            List<QuorumSlot> slots = QuorumSlot.of(state);
+            List<String> quorum = new ArrayList<>(List.of(state.leadership()));
+            quorum.addAll(Columns.leftAligned(
+                    Stream.concat(Stream.of(QuorumSlot.HEADINGS), slots.stream().map(QuorumSlot::cells))
+                            .toList()));
+            slots.stream().map(QuorumSlot::note).filter(note -> !note.isEmpty()).forEach(quorum::add);
+            lines("quorum", quorum);
+        }
+        NamedFiles named = volume.listed() == null ? null : volume.listed().named();
+        if (named != null) {
+            lines("waiting", named.waiters());
+            lines("requests", named.requests());
+            lines("stranded", named.stranded());
+        }
+        volume.stores().forEach(store -> lines("store", store.lines()));
+    }
+
+    private void lines(String label, List<String> lines) {
+        for (int i = 0; i < lines.size(); i++) {
+            line("  %-9s %s".formatted(i == 0 ? label : "", lines.get(i)));
+        }
+    }
+
+    private void mounted(Overview.Volume volume) {
         line("  data      " + space(volume.data()));
         ArchiveFigures archive = volume.archive();
         if (archive != null) {
@@ -63,18 +117,6 @@ final class OverviewText {
         }
         for (ScrubFacts scrub : volume.scrubs()) {
             line("  scrub     " + scrub.text(now));
-        }
-        List<List<String>> mounts = volume.mounts().stream()
-                .map(mount -> List.of(
-                        mount.address().isEmpty() ? "-" : mount.address(),
-                        mount.slot() < 0 ? "-" : "slot " + mount.slot(),
-                        mount.role().words(),
-                        mount.place()))
-                .toList();
-        String before = "  mounts    ";
-        for (String mount : Columns.leftAligned(mounts)) {
-            line(before + mount);
-            before = "            ";
         }
     }
 

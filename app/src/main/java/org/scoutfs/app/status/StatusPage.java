@@ -65,7 +65,7 @@ final class StatusPage {
                 TIME.format(Instant.ofEpochSecond(overview.seconds()).atZone(ZoneId.systemDefault())));
         problems();
         overview.volumes().forEach(this::volume);
-        overview.tables().forEach(this::stores);
+        overview.archives().tables().forEach(this::stores);
         page.add("</main><footer><p>The same in a terminal: <code>scoutfs status</code></p></footer><script>")
                 .add(SCRIPT)
                 .add("</script></body></html>\n");
@@ -219,7 +219,9 @@ final class StatusPage {
         for (List<String> row : table.rows()) {
             // The problems are sorted, so the first of a store is its worst.
             String level = overview.problems().stream()
-                    .filter(problem -> problem.where().equals(row.getLast()))
+                    .filter(problem -> overview.archives().stores().stream()
+                            .anyMatch(store -> store.path().equals(row.getLast())
+                                    && store.where().equals(problem.where())))
                     .map(problem -> problem.urgent() ? "urgent" : "warning")
                     .findFirst()
                     .orElse("");

@@ -1,17 +1,13 @@
 package org.scoutfs.app.status;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.common.command.DeviceErrors;
-import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.mounts.MountFacts;
-import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.common.mounts.Roster;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
@@ -25,7 +21,6 @@ import org.scoutfs.format.QuorumBlock;
 import org.scoutfs.format.QuorumBlockEvent;
 import org.scoutfs.format.QuorumConfig;
 import org.scoutfs.format.VolumeLayout;
-import org.scoutfs.fuse.mount.MountedDevice;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.quorum.EarlierLeaders;
@@ -46,100 +41,25 @@ public record VolumeState(
         Map<Long, MountedClient> clients,
         LeaderFinder.@Nullable Leader leader,
         boolean secure) {
-    private static final long TIMEOUT_MS = 2_000;
-
-    /** All mounts of this host. */
-    static List<MountFacts> mounts() throws FsException {
-        try {
-            return MountReader.withRosters(MountFacts.RUN, TIMEOUT_MS).read();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FsException(Errno.EINTR, "interrupted while the mounts were asked", e);
-        }
-    }
-
-    /** Shows one volume. */
-    interface Visitor {
-        void visit(VolumeState volume) throws FsException;
-    }
-
-    /**
-     * Visits the volume of one metadata device, or all volumes that are mounted on this host.
-     *
-     * @throws FsException ENOENT if there is none; after all others were visited, why some cannot be read
-     */
-    static void forEach(@Nullable Path meta, List<MountFacts> mounts, Visitor visitor) throws FsException {
-        Map<String, Path> devices = new LinkedHashMap<>();
-        if (meta != null) {
-            devices.put("", meta);
-        } else {
-            mounts.stream()
-                    .filter(MountFacts::isUp)
-                    .forEach(mount -> devices.putIfAbsent(mount.fsid(), NameText.path(mount.metaDevice())));
-        }
-        if (devices.isEmpty()) {
-            throw new FsException(
-                    Errno.ENOENT,
-                    "no volume is mounted on this host" + (mounts.isEmpty() ? "" : " by a daemon that answers")
-                            + "; give the metadata device of the one to look at");
-        }
-        List<FsException> failures = new ArrayList<>();
-        for (Map.Entry<String, Path> device : devices.entrySet()) {
-            VolumeState volume;
-            try {
-                List<MountFacts> users = mounts.stream()
-                        .filter(mount -> mount.isUp() && uses(mount, device.getKey(), device.getValue()))
-                        .toList();
-                volume = users.isEmpty() ? read(device.getValue()) : of(users);
-            } catch (FsException e) {
-                failures.add(e);
-                continue;
-            }
-            visitor.visit(volume);
-        }
-        if (failures.size() == 1) {
-            throw failures.getFirst();
-        }
-        if (!failures.isEmpty()) {
-            throw Failures.ofLines(
-                    failures.getFirst().errno(),
-                    failures.stream().map(Failures::line).toList(),
-                    null);
-        }
-    }
-
-    /** @param fsid empty if only the device is known */
-    private static boolean uses(MountFacts mount, String fsid, Path device) {
-        return fsid.isEmpty()
-                ? MountedDevice.isSame(NameText.path(mount.metaDevice()), device)
-                : mount.fsid().equals(fsid);
-    }
-
-    /** Those of these mounts that answer and have this volume. */
-    List<MountFacts> local(List<MountFacts> mounts) {
-        return mounts.stream()
-                .filter(mount -> mount.isUp() && mount.fsid().equals(id()))
-                .toList();
-    }
 
     /** As control files have it. */
     String id() {
         return "%016x".formatted(fsid);
     }
 
-    /** {@code volume FSID: who leads}. */
-    String heading() {
+    /** Says who leads, as the metadata device has it. */
+    String leadership() {
         if (config.hasOnlyIpv6()) {
-            return "volume " + id() + ": " + QuorumConfig.ONLY_IPV6 + "\n";
+            return QuorumConfig.ONLY_IPV6;
+        }
+        if (leader == null) {
+            return "no leader";
         }
         MissingLeader missing = MissingLeader.of(slots, config);
-        String leads = leader == null
-                ? "no leader"
-                : missing.state() == MissingLeader.State.FENCES
-                        ? missing.reason()
-                        : "slot " + leader.slot() + " at " + leader.address() + " leads in term "
-                                + Long.toUnsignedString(leader.term());
-        return "volume " + id() + ": " + leads + "\n";
+        return missing.state() == MissingLeader.State.FENCES
+                ? missing.reason()
+                : "slot " + leader.slot() + " at " + leader.address() + " leads in term "
+                        + Long.toUnsignedString(leader.term());
     }
 
     public static VolumeState read(Path meta) throws FsException {
@@ -165,17 +85,21 @@ public record VolumeState(
                 roster.fsid(), roster.config(), roster.slots(), roster.clients(), roster.leader(), roster.secure());
     }
 
-    /** Returns the state as the daemons of these mounts of one volume have read it. */
-    static VolumeState of(List<MountFacts> mounts) throws FsException {
+    /**
+     * Returns the state as the daemons of these mounts of one volume have read it; null if none could. A command that
+     * read a hanging device itself could not end.
+     */
+    static @Nullable VolumeState of(List<MountFacts> mounts) {
         for (MountFacts mount : mounts) {
-            if (mount.files().has(Roster.FILE)) {
-                return of(Roster.parse(mount.get(Roster.FILE)));
+            try {
+                if (mount.files().has(Roster.FILE)) {
+                    return of(Roster.parse(mount.get(Roster.FILE)));
+                }
+            } catch (FsException e) {
+                // Another daemon may have a sound roster.
             }
         }
-        throw new FsException(
-                Errno.EIO,
-                "cannot read '" + mounts.getFirst().metaDevice()
-                        + "': it hangs, fails or is damaged; 'scoutfs status' says more");
+        return null;
     }
 
     /** The slot that a mount uses; -1 if it has none. */

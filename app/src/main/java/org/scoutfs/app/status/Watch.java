@@ -5,8 +5,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Stores;
 
 /** Polls every five seconds on a thread of its own until it is closed, and keeps the last poll for all who ask. */
@@ -22,8 +24,7 @@ public final class Watch implements AutoCloseable {
     private final Map<String, History> histories = new HashMap<>();
     private final CountDownLatch firstSnapshot = new CountDownLatch(1);
     private final Thread thread;
-    private volatile Snapshot last =
-            new Snapshot(new Overview("", 0, List.of(), List.of(), List.of(), List.of()), Map.of());
+    private volatile @Nullable Snapshot last;
 
     /** One poll, with the rates of the last hour by volume. It is served without a login. */
     record Snapshot(Overview overview, Map<String, Map<History.Flow, List<Double>>> rates) {}
@@ -71,7 +72,7 @@ public final class Watch implements AutoCloseable {
     /** Waits only for the first one. */
     Snapshot last() throws InterruptedException {
         firstSnapshot.await();
-        return last;
+        return Objects.requireNonNull(last);
     }
 
     @Override

@@ -148,12 +148,10 @@ public final class SupportCommand extends WatchCommand {
                 .map(MountFacts::metaDevice)
                 .filter(meta -> !meta.isEmpty())
                 .distinct()
-                .forEach(meta -> {
-                    int number = parts.size();
-                    parts.add(command(
-                            "quorum-" + number + ".txt", HostParts.LIMIT_MS, List.of("quorum", "status", meta)));
-                    parts.add(command("mounts-" + number + ".txt", HostParts.LIMIT_MS, List.of("mounts", meta)));
-                });
+                .forEach(meta -> parts.add(command(
+                        "volume-" + parts.size() + ".txt",
+                        2 * HostParts.LIMIT_MS,
+                        List.of("status", "--long", "--mounts", NameText.of(run), meta))));
         List<Path> logs = new ArrayList<>();
         for (MountFacts mount : mounts) {
             parts.addAll(MountParts.of(run.resolve(mount.ident())));

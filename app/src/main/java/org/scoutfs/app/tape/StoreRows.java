@@ -13,8 +13,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Problem;
-import org.scoutfs.app.facts.StoreFacts;
-import org.scoutfs.app.facts.TapeProblems;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.Attachment;
@@ -59,9 +57,7 @@ final class StoreRows {
 
     void show() throws IOException {
         out.row(summary(TapeStores.data(store).settings()));
-        List<Problem> reported =
-                Problem.of(List.of(), List.of(new StoreFacts(store.location(), progress, null, null)), now);
-        for (Problem problem : TapeProblems.withPresentLosses(reported, store)) {
+        for (Problem problem : Problem.ofTapeStore(store, progress, now)) {
             out.row(NamedValues.shownAs("%s%s\n         %s\n"
                             .formatted(
                                     problem.urgent() ? "URGENT   " : "warning  ",

@@ -2,6 +2,7 @@ package org.scoutfs.app.top;
 
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.ArchiveFigures;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.ProblemRow;
@@ -11,7 +12,7 @@ import org.scoutfs.common.output.Row;
 import org.scoutfs.host.WaitCause;
 
 /** A {@link Period} for programs: whole numbers, counts and not rates. */
-record PeriodRow(Period period, List<ArchiveFigures> volumes, List<Problem> problems) implements Row {
+record PeriodRow(Period period, @Nullable ArchiveFigures archive, List<Problem> problems) implements Row {
     @Override
     public void fields(FieldSink to) {
         to.text("mountpoint", period.mount().mountPoint());
@@ -29,9 +30,9 @@ record PeriodRow(Period period, List<ArchiveFigures> volumes, List<Problem> prob
         for (WaitCause cause : WaitCause.values()) {
             to.unsigned("waited_" + cause.word() + "_ns", period.waited(cause));
         }
-        volumes.stream()
-                .filter(volume -> volume.fsid().equals(period.mount().fsid()))
-                .forEach(volume -> volume.numbers().forEach(to::unsigned));
+        if (archive != null) {
+            archive.numbers().forEach(to::unsigned);
+        }
         List<Period.Operations> operations = period.operations();
         operations.sort(Comparator.comparingLong(Period.Operations::count).reversed());
         List<Period.CallerUse> processes = period.processes();

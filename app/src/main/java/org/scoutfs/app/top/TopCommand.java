@@ -11,9 +11,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.app.facts.ArchiveFigures;
+import org.scoutfs.app.facts.ArchiveStatus;
 import org.scoutfs.app.facts.Problem;
-import org.scoutfs.app.facts.StoreTable;
 import org.scoutfs.app.facts.Stores;
 import org.scoutfs.app.facts.WatchCommand;
 import org.scoutfs.common.mounts.ClusterActivity;
@@ -128,13 +127,14 @@ public final class TopCommand extends WatchCommand {
             long moment = System.nanoTime();
             List<MountFacts> now = ClusterActivity.with(here);
             List<Period> periods = periods(before, now, moment - time);
-            Stores.Poll poll = archives.read(all);
-            List<Problem> problems = poll.problems(here, List.of(), System.currentTimeMillis() / 1000);
+            ArchiveStatus poll = archives.read(all);
+            List<Problem> problems = poll.problems(here, List.of());
             before = now;
             time = moment;
             if (json) {
                 Output rows = Output.json(out());
-                periods.forEach(period -> rows.row(new PeriodRow(period, ArchiveFigures.of(poll.stores()), problems)));
+                periods.forEach(period -> rows.row(
+                        new PeriodRow(period, poll.figuresOf(period.mount().fsid()), problems)));
                 rows.end();
                 goesOn = !out().checkError();
             } else {
@@ -146,13 +146,16 @@ public final class TopCommand extends WatchCommand {
 
     /** @return false if nobody sees it any more */
     private boolean show(
-            List<Period> periods, Stores.Poll poll, List<Problem> problems, long moment, @Nullable Terminal terminal) {
+            List<Period> periods,
+            ArchiveStatus poll,
+            List<Problem> problems,
+            long moment,
+            @Nullable Terminal terminal) {
         Terminal.Size size = terminal == null ? null : Terminal.size();
         int width = size == null ? Integer.MAX_VALUE : size.columns();
         int height = size == null ? ALL_LINES : size.lines();
-        List<StoreTable> tables = StoreTable.of(poll, System.currentTimeMillis() / 1000);
-        List<String> lines =
-                text.lines(periods, poll.stores(), tables, problems, order, moment, width, height, terminal != null);
+
+        List<String> lines = text.lines(periods, poll, problems, order, moment, width, height, terminal != null);
         if (terminal != null) {
             return terminal.show(lines);
         }

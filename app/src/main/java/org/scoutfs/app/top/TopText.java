@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.scoutfs.app.facts.ArchiveFigures;
+import org.scoutfs.app.facts.ArchiveStatus;
 import org.scoutfs.app.facts.Problem;
-import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.StoreTable;
 import org.scoutfs.bulk.QueueLength;
 import org.scoutfs.common.output.Amounts;
@@ -53,8 +53,7 @@ final class TopText {
     /** All of it, in at most so many lines. {@code now} is of any clock, {@code bold} for terminals. */
     List<String> lines(
             List<Period> periods,
-            List<StoreFacts> stores,
-            List<StoreTable> storeTables,
+            ArchiveStatus archives,
             List<Problem> problems,
             Order order,
             long now,
@@ -79,7 +78,8 @@ final class TopText {
         tables.put(PROCESSES.row("PROCESS", "PID", "USER", "PER SECOND", "BUSY"), processes(periods, order));
         tables.put(WAITS.row("WAITS FOR", "SINCE", "OPERATION", "INODE", "PID", "PROCESS", "USER"), waits(periods));
         tables.put(REQUESTS.row("STAGE REQUESTS OF", "FILES", volume), stageQueue(periods));
-        tables.put("ARCHIVE", archive(stores));
+        tables.put("ARCHIVE", archive(archives.figures()));
+        List<StoreTable> storeTables = archives.tables();
         for (StoreTable table : storeTables) {
             List<String> rows = table.lines();
             String heading =
@@ -287,9 +287,9 @@ final class TopText {
         return List.copyOf(rows.values());
     }
 
-    private static List<String> archive(List<StoreFacts> stores) {
+    private static List<String> archive(List<ArchiveFigures> volumes) {
         List<String> rows = new ArrayList<>();
-        List<ArchiveFigures> volumes = ArchiveFigures.of(stores);
+
         for (ArchiveFigures volume : volumes) {
             String name = volumes.size() > 1 ? "volume " + volume.fsid() + ": " : "";
             rows.add(name + volume.contentsText());

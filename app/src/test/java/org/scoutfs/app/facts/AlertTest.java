@@ -55,12 +55,18 @@ class AlertTest {
 
     @Test
     void commandsInAdviceCanBeRunAsPrinted() {
-        assertThat(Alert.CARTRIDGES_LOW.problem("/srv/warm", "").advice())
-                .endsWith("'scoutfs tape label --store /srv/warm --blank 1'");
+        Problem low = Alert.CARTRIDGES_LOW.problem("", "");
+        StoreFacts store = new StoreFacts("/srv/warm", null, null, null);
+        assertThat(low.forStore(store).advice()).endsWith("'scoutfs tape label --store /srv/warm --blank 1'");
+        assertThat(low.forStore(TestFacts.listed(store)).advice())
+                .endsWith("'scoutfs tape label -p /mnt/a --store cold --blank 1'");
         assertThat(Alert.CARTRIDGE_SUSPECT
                         .problem("/srv/warm", "A1", "suspect", "A1", "A1")
+                        .forStore(store)
                         .advice())
-                .contains("'scoutfs tape verify --store /srv/warm A1'", "repack --store /srv/warm --retire A1'");
+                .contains(
+                        "'scoutfs archive verify --store /srv/warm --cartridge A1'",
+                        "repack --store /srv/warm --retire A1'");
         assertThat(Alert.ARCHIVE_COPIES_DAMAGED
                         .problem("/s", "")
                         .forMount("/mnt/it's $HOME")

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskOnly;
 import org.scoutfs.archive.agent.DiskState;
-import org.scoutfs.archive.agent.Rates;
 import org.scoutfs.archive.rules.ContentSums;
-import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.AgentStatus;
 
 class ArchiveFiguresTest {
     private static final long MIB = 1 << 20;
@@ -24,17 +24,8 @@ class ArchiveFiguresTest {
     }
 
     private static StoreFacts store(ArchiveBacklog backlog, long rate) {
-        ArchiveProgress progress = new ArchiveProgress(
-                1,
-                1,
-                ArchiveProgress.Agent.RUNNING,
-                Map.of(),
-                null,
-                null,
-                PruneState.NONE,
-                null,
-                new Rates(rate, 3 * MIB),
-                null);
+        ArchiveProgress progress = TestStatus.progress(
+                1, 1, ArchiveProgress.Agent.RUNNING, Map.of(), new AgentStatus.Rates(rate, 3 * MIB, 0, 0), null);
         return new StoreFacts("store", progress, backlog, DISK);
     }
 
@@ -88,17 +79,10 @@ class ArchiveFiguresTest {
 
     @Test
     void nothingIsArchivedWithoutAnAgent() {
-        ArchiveProgress last = new ArchiveProgress(
-                1,
-                1,
-                ArchiveProgress.Agent.MISSING,
-                Map.of(),
-                null,
-                null,
-                PruneState.NONE,
-                null,
-                new Rates(MIB, MIB),
-                null);
-        assertThat(of(new StoreFacts("store", last, null, DISK)).rates()).isEqualTo(new Rates(0, MIB));
+        ArchiveProgress last = TestStatus.progress(
+                1, 1, ArchiveProgress.Agent.MISSING, Map.of(), new AgentStatus.Rates(MIB, MIB, 0, 0), null);
+        assertThat(of(new StoreFacts("store", last, null, DISK)).numbers())
+                .containsEntry("archiving_bytes_per_second", 0L)
+                .containsEntry("staging_bytes_per_second", MIB);
     }
 }

@@ -10,18 +10,17 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskOnly;
 import org.scoutfs.archive.agent.DiskState;
-import org.scoutfs.archive.agent.Rates;
-import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountReader;
 import org.scoutfs.counter.Trouble;
@@ -218,8 +217,7 @@ class ProblemTest {
     }
 
     private List<Problem> ofScrubs(Path scrubs, long nowSeconds) throws InterruptedException {
-        return new Stores.Poll(List.of(), new TreeMap<>(), Set.of(), List.of())
-                .problems(List.of(), ScrubFacts.read(scrubs, readMounts(), nowSeconds), nowSeconds);
+        return TestFacts.status(nowSeconds).problems(List.of(), ScrubFacts.read(scrubs, readMounts(), nowSeconds));
     }
 
     @Test
@@ -254,7 +252,7 @@ class ProblemTest {
                 new DiskState(FSID, 0, null, new SpaceOffer(60, 1, 1, true, obstacle), new TreeSet<>(Set.of("111111")));
         StoreFacts store = new StoreFacts(
                 "/cold",
-                new ArchiveProgress(0, FSID, agent, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null),
+                TestStatus.progress(0, FSID, agent, Map.of(), AgentStatus.Rates.NONE, null),
                 new ArchiveBacklog(FSID, 0, 0, DiskOnly.of(0), 0, false, false),
                 disk);
         return Problem.of(readMounts(), List.of(store), 0);
@@ -282,16 +280,12 @@ class ProblemTest {
                 "/cold does not answer; and 1 more failure",
                 "/cold/store: Connection timed out",
                 "cannot read store: s3.example answers with status 504")) {
-            ArchiveProgress reported = new ArchiveProgress(
+            ArchiveProgress reported = TestStatus.progress(
                     0,
                     1,
                     ArchiveProgress.Agent.RUNNING,
                     Map.of(ArchiveTrouble.STORE, reason),
-                    null,
-                    null,
-                    PruneState.NONE,
-                    null,
-                    Rates.NONE,
+                    AgentStatus.Rates.NONE,
                     null);
             List<StoreFacts> stores = List.of(
                     new StoreFacts("/cold", reported, null, null), TestFacts.failed("/cold", new IOException(reason)));
@@ -309,23 +303,13 @@ class ProblemTest {
         Map<ArchiveTrouble, String> troubles = Map.of(ArchiveTrouble.UNADOPTED, "why", ArchiveTrouble.STORE, "old");
         StoreFacts store = new StoreFacts(
                 "/cold",
-                new ArchiveProgress(
-                        0,
-                        1,
-                        ArchiveProgress.Agent.MISSING,
-                        troubles,
-                        null,
-                        null,
-                        PruneState.NONE,
-                        null,
-                        Rates.NONE,
-                        null),
+                TestStatus.progress(0, 1, ArchiveProgress.Agent.MISSING, troubles, AgentStatus.Rates.NONE, null),
                 null,
                 null);
 
         assertThat(Problem.of(List.of(), List.of(store), 0))
                 .extracting(Problem::advice)
-                .containsExactly("run 'scoutfs archive adopt -p MOUNT', and restart the agents");
+                .containsExactly("run 'scoutfs archive store accept -p MOUNT NAME', and restart the agents");
     }
 
     @Test
@@ -337,8 +321,7 @@ class ProblemTest {
         all.remove(ArchiveTrouble.UNADOPTED);
         StoreFacts store = new StoreFacts(
                 "/tape",
-                new ArchiveProgress(
-                        0, 1, ArchiveProgress.Agent.RUNNING, all, null, null, PruneState.NONE, null, Rates.NONE, null),
+                TestStatus.progress(0, 1, ArchiveProgress.Agent.RUNNING, all, AgentStatus.Rates.NONE, null),
                 null,
                 null);
 
@@ -372,17 +355,7 @@ class ProblemTest {
                         "ScoutfsArchiveStoreDown");
         StoreFacts late = new StoreFacts(
                 "late",
-                new ArchiveProgress(
-                        0,
-                        1,
-                        ArchiveProgress.Agent.RUNNING,
-                        Map.of(),
-                        null,
-                        null,
-                        PruneState.NONE,
-                        null,
-                        Rates.NONE,
-                        null),
+                TestStatus.progress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), AgentStatus.Rates.NONE, null),
                 new ArchiveBacklog(1, 5, 10, DiskOnly.of(10), 1_000, false, false),
                 null);
         assertThat(Problem.of(List.of(), List.of(late), 1_000 + 6 * 3600)).isEmpty();

@@ -6,26 +6,16 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskOnly;
-import org.scoutfs.archive.agent.Rates;
-import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.AgentStatus;
 
 class StoreFactsTest {
     private static String text(long files, boolean more) {
         return text(
-                new ArchiveProgress(
-                        0,
-                        1,
-                        ArchiveProgress.Agent.RUNNING,
-                        Map.of(),
-                        null,
-                        null,
-                        PruneState.NONE,
-                        null,
-                        Rates.NONE,
-                        null),
+                TestStatus.progress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), AgentStatus.Rates.NONE, null),
                 new ArchiveBacklog(1, files, 10 * files, DiskOnly.NONE, 100, more, false));
     }
 
@@ -51,16 +41,12 @@ class StoreFactsTest {
     @Test
     void aStoreWithDamageOrOfWhichNothingIsKnownIsNotCalledWhole() {
         ArchiveBacklog none = new ArchiveBacklog(1, 0, 0, DiskOnly.of(0), 0, false, false);
-        ArchiveProgress damaged = new ArchiveProgress(
+        ArchiveProgress damaged = TestStatus.progress(
                 0,
                 1,
                 ArchiveProgress.Agent.RUNNING,
                 Map.of(ArchiveTrouble.DAMAGED, "/a"),
-                null,
-                null,
-                PruneState.NONE,
-                null,
-                Rates.NONE,
+                AgentStatus.Rates.NONE,
                 null);
         assertThat(text(damaged, none)).contains("not known to be whole");
         assertThat(new StoreFacts("store", null, none, null).backlogText().orNull())
@@ -71,17 +57,7 @@ class StoreFactsTest {
     void aStoreThatLacksReleasedFilesIsAProblem() {
         StoreFacts filling = new StoreFacts(
                 "/mnt/new",
-                new ArchiveProgress(
-                        0,
-                        1,
-                        ArchiveProgress.Agent.RUNNING,
-                        Map.of(),
-                        null,
-                        null,
-                        PruneState.NONE,
-                        null,
-                        Rates.NONE,
-                        null),
+                TestStatus.progress(0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), AgentStatus.Rates.NONE, null),
                 new ArchiveBacklog(1, 1, 10, DiskOnly.NONE, 100, false, true),
                 null);
         assertThat(Problem.of(List.of(), List.of(filling), 160))
@@ -93,16 +69,12 @@ class StoreFactsTest {
     void aStoreNamesItsVolumeAlsoInAdvice() {
         StoreFacts damaged = new StoreFacts(
                 "/mnt/cold",
-                new ArchiveProgress(
+                TestStatus.progress(
                         0,
                         1,
                         ArchiveProgress.Agent.RUNNING,
                         Map.of(ArchiveTrouble.DAMAGED, "/a"),
-                        null,
-                        null,
-                        PruneState.NONE,
-                        null,
-                        Rates.NONE,
+                        AgentStatus.Rates.NONE,
                         null),
                 null,
                 null);

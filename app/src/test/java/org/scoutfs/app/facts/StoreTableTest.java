@@ -8,16 +8,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskOnly;
-import org.scoutfs.archive.agent.Rates;
 import org.scoutfs.archive.hosts.Roster;
 import org.scoutfs.archive.hosts.StoreView.Access;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.KnownStore;
-import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.upkeep.ProtectionCheck;
 import org.scoutfs.archive.upkeep.StoreMarks;
 import org.scoutfs.common.system.HostName;
@@ -26,22 +26,18 @@ class StoreTableTest {
     private static final long NOW = 1_000_000;
     private static final StoreFacts SOUND = new StoreFacts(
             "/cold",
-            new ArchiveProgress(
+            TestStatus.progress(
                     1,
                     7,
                     ArchiveProgress.Agent.RUNNING,
                     Map.of(),
-                    null,
-                    null,
-                    PruneState.NONE,
-                    null,
-                    Rates.NONE,
+                    AgentStatus.Rates.NONE,
                     new ArchiveStore.Space(8L << 40, 3L << 40)),
             new ArchiveBacklog(7, 0, 0, DiskOnly.of(0), 0, false, false),
             null);
 
     private static List<String> lines(StoreFacts store) {
-        return TestFacts.tables(NOW, store).getFirst().lines();
+        return TestFacts.status(NOW, store).tables().getFirst().lines();
     }
 
     private static List<Problem> problems(StoreFacts store) {

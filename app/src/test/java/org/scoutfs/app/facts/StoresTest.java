@@ -18,10 +18,9 @@ import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskOnly;
 import org.scoutfs.archive.agent.DiskState;
-import org.scoutfs.archive.agent.FormerOwners;
-import org.scoutfs.archive.agent.Rates;
 import org.scoutfs.archive.backend.KeptVersions.Protection;
 import org.scoutfs.archive.hosts.Roster;
+import org.scoutfs.archive.hosts.StoreView;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.PruneState;
@@ -54,6 +53,8 @@ class StoresTest {
                 .with(TestFacts.active(1, "one", "s3://tape/one?region=there"))
                 .with(TestFacts.active(2, "two", "no-such-directory"));
         volatile Map<Long, StoreMarks> marks = Map.of();
+        volatile List<String> unreadable = List.of();
+        volatile Roster roster = Roster.EMPTY;
         long startTimeoutMs = MINUTE_MS;
         volatile Step beforeList = () -> {};
         volatile Step beforeBacklog = () -> {};
@@ -78,24 +79,27 @@ class StoresTest {
                 throw new IOException("down");
             }
             return new ArchiveProgress(
-                    0, 1, ArchiveProgress.Agent.RUNNING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null);
+                    0,
+                    1,
+                    ArchiveProgress.Agent.RUNNING,
+                    Map.of(),
+                    new ArchiveProgress.Reports(0, List.of(), unreadable),
+                    null,
+                    PruneState.NONE,
+                    false,
+                    null);
         }
 
         @Override
-        ArchiveBacklog backlog(Stores.Target target, Map<Long, String> mountPoints) throws FsException {
+        Comparison compare(Stores.Target target, Map<Long, String> mountPoints, boolean detailed) throws FsException {
             beforeBacklog.run();
             volumes = mountPoints;
-            return new ArchiveBacklog(1, 0, 0, DiskOnly.of(0), 0, false, false);
+            return new Comparison(new ArchiveBacklog(1, 0, 0, DiskOnly.of(0), 0, false, false), Map.of(), null, null);
         }
 
         @Override
-        VolumeArchive archive(String mountPoint) {
-            return new VolumeArchive(mountPoint, settings, Roster.EMPTY, marks);
-        }
-
-        @Override
-        Map<Long, FormerOwners.Finding> formerOwners(Stores.Target target, Map<Long, String> mountPoints) {
-            return Map.of();
+        VolumeArchive archive(String mountPoint, boolean detailed) {
+            return new VolumeArchive(mountPoint, settings, roster, marks);
         }
 
         @Override
@@ -121,7 +125,7 @@ class StoresTest {
         store.settings = ArchiveSettings.NONE.with(TestFacts.active(0, "one", "s3://tape/one"));
         store.marks = Map.of(0L, new StoreMarks("", 0, open));
 
-        assertThat(new Stores(List.of(), MINUTE_MS, 0, 0, store).read(VOLUME).problems(List.of(), List.of(), 0))
+        assertThat(new Stores(List.of(), MINUTE_MS, 0, 0, store).read(VOLUME).problems(List.of(), List.of()))
                 .anyMatch(problem -> problem.urgent() && problem.what().endsWith("answers without keys"));
     }
 
@@ -231,7 +235,7 @@ class StoresTest {
         store.beforeList = store.sound::join;
         store.startTimeoutMs = 0;
         Stores stores = ofVolume(0);
-        Stores.Poll poll = stores.read(VOLUME);
+        ArchiveStatus poll = stores.read(VOLUME);
         store.sound.complete(true);
         await().until(() -> stores.read(VOLUME).stores().size() == 2);
 
@@ -246,7 +250,7 @@ class StoresTest {
         assertThat(stores.read(VOLUME).warnings()).isEmpty();
 
         store.beforeList = failing(Errno.EIO);
-        Stores.Poll poll = stores.read(VOLUME);
+        ArchiveStatus poll = stores.read(VOLUME);
         assertThat(poll.stores()).hasSize(2);
         assertThat(poll.warnings().getFirst().what()).endsWith("has failed: /home/salaries");
         assertThat(poll.warnings().getFirst().publicWhat()).doesNotContain("salaries");
@@ -295,9 +299,46 @@ class StoresTest {
         assertThat(new Stores(BUCKET, MINUTE_MS, 0, 0, store).read(VOLUME).warnings())
                 .singleElement()
                 .satisfies(problem -> {
-                    assertThat(problem.what()).endsWith("has 1 active store, and had 2");
-                    assertThat(problem.advice()).contains("accept-fewer -p /mnt/a");
+                    assertThat(problem.what()).endsWith("min-copies is 2, but the volume has 1 active store");
+                    assertThat(problem.advice()).contains("settings -p /mnt/a --min-copies");
                 });
+    }
+
+    @Test
+    void aStoreCanBeGivenByItsName() throws Exception {
+        assertThat(new Stores(List.of("one"), MINUTE_MS, 0, 0, store)
+                        .read(VOLUME)
+                        .stores())
+                .extracting(StoreFacts::where)
+                .containsExactly("store one of /mnt/a");
+    }
+
+    @Test
+    void allIsArchivedOnlyWhileEveryAnswerSaysSo() throws Exception {
+        Stores stores = ofVolume(MINUTE_MS);
+        assertThat(stores.read(VOLUME).unarchived()).isEmpty();
+        assertThat(stores.read(List.of()).unarchived()).isNotEmpty();
+
+        store.beforeBacklog = failing(Errno.EIO);
+        assertThat(stores.read(VOLUME).unarchived()).hasSize(2);
+        store.beforeBacklog = () -> {};
+        store.settings = ArchiveSettings.NONE;
+        assertThat(stores.read(VOLUME).unarchived()).singleElement().asString().contains("no active store");
+        store.beforeList = failing(Errno.EIO);
+        assertThat(stores.read(VOLUME).unarchived()).singleElement().asString().contains("not known");
+    }
+
+    @Test
+    void theUnreadableReportOfARunningAgentIsAProblem() throws Exception {
+        Stores stores = ofVolume(MINUTE_MS);
+        store.unreadable = List.of("mount of host1");
+        assertThat(problems(stores)).as("the agent has ended").isEmpty();
+
+        store.roster = new Roster(List.of(TestFacts.agent("host1", StoreView.Access.WRITES, "")), Map.of());
+        assertThat(problems(stores))
+                .hasSize(2)
+                .allMatch(problem -> problem.what().contains("cannot be read"));
+        assertThat(stores.read(VOLUME).unarchived()).hasSize(2);
     }
 
     private static List<Problem> problems(Stores stores) throws InterruptedException {

@@ -27,8 +27,7 @@ public final class TestFacts {
                 new Fact.Unknown<>(cause),
                 new Fact.Unknown<>(cause),
                 Fact.unavailable(""),
-                Fact.unavailable("no volume lists it"),
-                Fact.unavailable(""));
+                Fact.unavailable("no volume lists it"));
     }
 
     public static KnownStore active(long id, String name, String place) {
@@ -58,13 +57,12 @@ public final class TestFacts {
                 store.path(),
                 new StoreFacts.Owner(volume.mountPoint(), entry),
                 store.progress(),
-                store.backlog(),
+                store.comparison(),
                 store.disk(),
-                new Fact.Known<>(volume),
-                store.formerOwners());
+                new Fact.Known<>(volume));
     }
 
-    public static List<StoreTable> tables(long nowSeconds, StoreFacts... stores) {
-        return StoreTable.of(new Stores.Poll(List.of(stores), new TreeMap<>(), Set.of(), List.of()), nowSeconds);
+    public static ArchiveStatus status(long nowSeconds, StoreFacts... stores) {
+        return new ArchiveStatus(nowSeconds, List.of(stores), new TreeMap<>(), Set.of(), List.of());
     }
 }

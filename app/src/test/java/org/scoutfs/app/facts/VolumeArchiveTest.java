@@ -23,7 +23,8 @@ class VolumeArchiveTest {
     }
 
     private static List<Problem> problems(List<RuleStores.Gap> gaps, String heldUp) {
-        return new VolumeArchive("/mnt/a", ArchiveSettings.NONE, Roster.EMPTY, Map.of(), null, false, gaps, heldUp)
+        return new VolumeArchive(
+                        "/mnt/a", ArchiveSettings.NONE, Roster.EMPTY, Map.of(), null, false, gaps, heldUp, null)
                 .problems("1");
     }
 
@@ -54,7 +55,11 @@ class VolumeArchiveTest {
 
     @Test
     void aRetirementIsAProblemOnlyWhileItsCommandDoesNotRun() {
-        ArchiveSettings settings = ArchiveSettings.NONE.with(RETIRING);
+        ArchiveSettings settings = ArchiveSettings.NONE
+                .with(RETIRING)
+                .with(TestFacts.active(2, "new", "/new"))
+                .with(Setting.MIN_COPIES, 1L)
+                .with(Setting.KEEP_PAST, 86_400L * 90);
 
         assertAdvises(problems(settings, Map.of()), "store retire -p /mnt/a cold");
         assertThat(problems(settings, Map.of(1L, new StoreMarks("copying", 1, ProtectionCheck.NONE))))

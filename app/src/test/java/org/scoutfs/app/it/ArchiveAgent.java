@@ -130,6 +130,13 @@ final class ArchiveAgent implements AutoCloseable {
         return result.output();
     }
 
+    /** Returns what {@code status --long} says of the volume, whatever its exit code. */
+    String status() throws IOException, InterruptedException {
+        List<String> java = program();
+        java.addAll(List.of("status", "--long", mountPoint.toString()));
+        return Programs.run(END_SECONDS, java).output();
+    }
+
     /** Archives and releases all files with {@code run --once}, and returns what that has printed. */
     String archiveAndReleaseAll(long timeoutSeconds) throws IOException, InterruptedException {
         set(mountPoint, "--release-after", "0");

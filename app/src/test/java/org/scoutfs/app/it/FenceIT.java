@@ -225,7 +225,8 @@ class FenceIT {
     }
 
     private void changesSlotsWithout(Member fenced) throws Exception {
-        assertThat(Programs.succeed(60, CommandJvm.command("quorum", "status", meta().toString())))
+        assertThat(Programs.run(60, CommandJvm.command("status", "--long", meta().toString()))
+                        .output())
                 .contains("no leader")
                 .containsPattern(fenced.rid() + " .* fenced");
         Programs.scoutfs("check", meta().toString(), data().toString());

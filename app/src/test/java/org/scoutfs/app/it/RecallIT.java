@@ -68,9 +68,9 @@ class RecallIT {
                         .atMost(Duration.ofSeconds(60))
                         .until(() -> !volume.waiting(0, 0, 1).isEmpty());
             }
-            assertThat(agent.succeed(60, "status"))
-                    .containsPattern("waiter_1: root, cat \\(" + reader.pid() + "\\), .*, /f29\n")
-                    .contains("request_1: " + USER + ", 20 files\n");
+            assertThat(agent.status())
+                    .containsPattern("waiting +root, cat \\(" + reader.pid() + "\\), .*, /f29\n")
+                    .contains("requests   " + USER + ", 20 files\n");
             assertThat(Programs.scoutfs("top", "--once", mount.toString()))
                     .containsPattern("(?m)^archive .* cat +root$")
                     .containsPattern("(?m)^" + USER + " +20$");
@@ -79,7 +79,7 @@ class RecallIT {
 
             assertThat(reader.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(output).hasContent("contents 29");
-            assertThat(agent.succeed(60, "status")).doesNotContain("waiter_", "request_");
+            assertThat(agent.status()).doesNotContain("  waiting  ", "  requests  ");
         } finally {
             reader.destroyForcibly();
         }

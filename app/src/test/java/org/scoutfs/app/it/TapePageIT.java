@@ -80,8 +80,7 @@ class TapePageIT {
                 Programs.scoutfs("tape", "lose", "-p", mount, "A00002L9");
                 assertThat(status()).as("as soon as the command has ended").contains(lost);
                 agent.stop();
-                assertThat(InProcess.run("archive", "status", "--summary", "-p", mount)
-                                .out())
+                assertThat(InProcess.run("status", mount).out())
                         .as("without an agent")
                         .contains(lost);
             }

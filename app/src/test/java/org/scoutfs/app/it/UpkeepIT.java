@@ -95,15 +95,11 @@ class UpkeepIT {
 
         assertThat(succeed("prune", "--min-age", "0")).contains("removed 0 objects", "condemned 2 states and 1 object");
 
-        Map<String, Object> json = JsonLines.parse(succeed("status", "--json")).getFirst();
-        long until = Long.parseLong(String.valueOf(json.get("condemned_until")));
+        String json = InProcess.run("status", root.toString(), "--json").out();
+        long until = Long.parseLong(json.replaceFirst("(?s).*\"condemned_until\":(\\d+).*", "$1"));
         assertThat(until - 3 * DAY).isBetween(began - 1, Instant.now().getEpochSecond());
-        for (String text : List.of(status(), succeed("status", "--summary"))) {
-            assertThat(text).contains("cold: prune has condemned 2 states and 1 object", LocalTimes.text(until));
-        }
-        assertThat(succeed("status", "--lines")).contains("condemned_states: 2\n", "condemned_objects: 1\n");
-        assertThat(InProcess.run("status", "-p", root.toString(), "--json").out())
-                .contains("\"condemned_until\":" + until);
+        assertThat(status()).contains("cold: prune has condemned 2 states and 1 object", LocalTimes.text(until));
+        assertThat(json).contains("\"condemned_states\":2,", "\"condemned_objects\":1,");
         assertThat(InProcess.run("metrics", "--store", store.toString()).out())
                 .contains("scoutfs_archive_condemned_states{store=\"" + store + "\"} 2");
 

@@ -13,7 +13,7 @@ import org.scoutfs.common.mounts.MountFiles;
 
 class SpaceWaitersTest {
     private static ClusterMount mount(String rid, String address) {
-        return new ClusterMount(rid, address, -1, ClusterMount.Role.CLIENT, "", "");
+        return new ClusterMount(rid, address, -1, ClusterMount.Role.CLIENT, null);
     }
 
     @Test

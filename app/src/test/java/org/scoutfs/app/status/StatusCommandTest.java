@@ -139,7 +139,7 @@ class StatusCommandTest {
         Path mount = new MountFolder(run).mount("f.012345.r.fedcba", "/mnt/a", "10.0.0.1:42000", "", MountFolder.SOUND);
         Files.writeString(mount.resolve("troubles"), "waits_refused 3 calls have failed\n");
         assertThat(status().exitCode()).isOne();
-        assertThat(status().out()).contains("waited for the archive: 3 calls have failed", "archive status -p /mnt/a");
+        assertThat(status().out()).contains("waited for the archive: 3 calls have failed", "status --long /mnt/a");
 
         Files.writeString(mount.resolve("figures"), "data_waiting 9\n");
         assertThat(status().out()).contains("9 operations wait").doesNotContain("normal");
@@ -154,7 +154,7 @@ class StatusCommandTest {
 
         writeRoster(mount, false, false);
         assertThat(status().exitCode()).isOne();
-        assertThat(status().out()).contains("the volume is open", "secure on -F /dev/meta'", "accept-open -p /mnt/a'");
+        assertThat(status().out()).contains("the volume is open", "secure on -F /dev/meta'", "secure off -p /mnt/a'");
         assertThat(InProcess.run("metrics", "--mounts", run.toString()).out()).contains(metric + "1");
 
         for (boolean secure : List.of(true, false)) {

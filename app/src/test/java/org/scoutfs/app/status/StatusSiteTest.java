@@ -16,12 +16,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.AgentTroubles;
+import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.testing.Needs;
@@ -116,13 +120,20 @@ class StatusSiteTest {
         Path store = dir.resolve("store");
         TestStores.createVersion1(store, 1, 2);
         try (ArchiveStore opened = ArchiveStore.open(store, 1)) {
-            opened.statuses().save("agent", """
-                once true
-                store_problem /home/salaries: full
-                archiving_problem /home/salaries: no permission
-                staging_problem /home/salaries: no answer
-                lost_problem /home/salaries: damaged
-                """);
+            opened.statuses()
+                    .save(
+                            "agent",
+                            TestStatus.report(
+                                    0,
+                                    false,
+                                    true,
+                                    Stream.of(
+                                                    ArchiveTrouble.STORE,
+                                                    ArchiveTrouble.ARCHIVING,
+                                                    ArchiveTrouble.STAGING,
+                                                    ArchiveTrouble.LOST)
+                                            .map(kind -> TestStatus.trouble(kind, "/home/salaries: fails"))
+                                            .toArray(AgentTroubles.Trouble[]::new)));
         }
         stop();
         WebServer.Address address =
@@ -139,7 +150,7 @@ class StatusSiteTest {
         }
         assertThat(InProcess.run("status", "--mounts", dir.resolve("run").toString(), "--store", store.toString())
                         .out())
-                .contains("/home/salaries: no permission");
+                .contains("/home/salaries: fails");
     }
 
     @Test

@@ -16,6 +16,8 @@ import org.scoutfs.app.InProcess;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.app.facts.StoreFacts;
 import org.scoutfs.app.facts.TestFacts;
+import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.DiskOnly;
@@ -100,7 +102,7 @@ public class TapeStoreStatusTest {
     /** Asking for the lock takes it from this process, so each question needs it anew. */
     private <T> T served(LibraryReport report, long ageSeconds, Callable<T> question) throws Exception {
         long seconds = Instant.now().getEpochSecond() - ageSeconds;
-        store.statuses().save("agent", "time " + seconds + "\narchives true\n" + report.lines());
+        store.statuses().save("agent", TestStatus.ofLibrary(seconds, report.json()));
         try (ObjectStorage.Held _ = store.tryLock()) {
             return question.call();
         }
@@ -125,9 +127,9 @@ public class TapeStoreStatusTest {
         assertThat(served(TROUBLED, 0, this::problems))
                 .map(problem -> problem.withoutFileNames().what())
                 .containsExactly(
-                        "files wait for the cartridge A2",
                         "a cartridge is lost, and not repacked yet: A3",
                         "a cartridge is not read since the store was rebuilt: A4",
+                        "files wait for the cartridge A2",
                         "a tape drive or library fails: drive D2: no answer",
                         "a cartridge is suspect: A1",
                         "no empty cartridge is left",
@@ -135,7 +137,8 @@ public class TapeStoreStatusTest {
                         "a drive needs cleaning: D1",
                         "a device reports TapeAlert: drive D2, flag 30, hardware failure");
 
-        store.statuses().save("agent", "time 1\narchives true\nonce true\nstore_problem no room\n");
+        store.statuses()
+                .save("agent", TestStatus.report(1, true, true, TestStatus.trouble(ArchiveTrouble.STORE, "no room")));
         assertThat(problems()).map(Problem::alert).containsExactly("ScoutfsArchiveStoreFails", "ScoutfsTapeUnserved");
         assertThat(problems().getFirst().advice()).doesNotContain("enlarge");
     }
@@ -190,13 +193,14 @@ public class TapeStoreStatusTest {
     void everythingIsArchivedOnlyOnTrustedCartridges() throws Exception {
         Callable<String> text = () -> String.join(
                 "\n",
-                TestFacts.tables(
+                TestFacts.status(
                                 0,
                                 new StoreFacts(
                                         "/warm",
                                         ArchiveProgress.of(place.toString()),
                                         new ArchiveBacklog(7, 0, 0, DiskOnly.of(0), 0, false, false),
                                         null))
+                        .tables()
                         .getFirst()
                         .lines());
 

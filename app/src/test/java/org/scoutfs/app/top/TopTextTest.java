@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.app.facts.Problem;
+import org.scoutfs.app.facts.TestFacts;
 import org.scoutfs.app.top.TopText.Order;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.common.mounts.MountFiles;
@@ -65,7 +66,7 @@ class TopTextTest {
 
     private static List<String> lines(TopText text, Order order, long now, int width, int lines) {
         Problem problem = new Problem("X", true, "/mnt/a\nb", "is broken", "mend it");
-        return text.lines(List.of(period()), List.of(), List.of(), List.of(problem), order, now, width, lines, false);
+        return text.lines(List.of(period()), TestFacts.status(0), List.of(problem), order, now, width, lines, false);
     }
 
     @Test

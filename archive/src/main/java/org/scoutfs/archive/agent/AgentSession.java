@@ -19,7 +19,7 @@ import org.scoutfs.archive.hosts.Role;
 import org.scoutfs.archive.past.HistoryAnswers;
 import org.scoutfs.archive.space.Releaser;
 import org.scoutfs.archive.space.Staging;
-import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StoreSet;
@@ -139,7 +139,8 @@ final class AgentSession implements AutoCloseable {
 
     private void add(Staging staging, ArchiveStore store, boolean archives) {
         if (!archives) {
-            reports.put(store, new StoreReport(volume, store, null, () -> "", options, clock, log));
+            reports.put(
+                    store, new StoreReport(volume, store, null, () -> AgentStatus.Duties.NONE, options, clock, log));
             return;
         }
         StoreTasks own = new StoreTasks(staging, store, roster, devices, options, threads, tasks);
@@ -148,9 +149,8 @@ final class AgentSession implements AutoCloseable {
                 .forEach(other -> own.work().sharesDrivesWith(other.work()));
         tasks.add(own);
         roster.add(own.work());
-        StoreReport.Lines more = () -> own.catalog().status()
-                + devices.status(store)
-                + (stores.isRetiring(store) ? AgentStatuses.RETIRING + " true\n" : "");
+        StoreReport.DutySource more = () ->
+                new AgentStatus.Duties(stores.isRetiring(store), own.catalog().status(), devices.status(store));
         reports.put(store, new StoreReport(volume, store, own.work(), more, options, clock, log));
     }
 

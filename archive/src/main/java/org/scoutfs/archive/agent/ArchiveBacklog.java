@@ -156,7 +156,7 @@ public record ArchiveBacklog(
     }
 
     /** Returns the files that a rule had excluded from the store, and that the current rules send there. */
-    public static List<Long> dueByRule(Volume volume, ArchiveStore store) throws FsException {
+    private static List<Long> dueByRule(Volume volume, ArchiveStore store) throws FsException {
         VolumeIndexes indexes = volume.indexes();
         IndexMark due = Exclusion.mark(store.id(), true);
         List<Long> inos = new ArrayList<>();

@@ -1,14 +1,18 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentTroubles;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.ByteRate;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
@@ -25,11 +29,10 @@ import org.scoutfs.host.HostClock;
  *
  * @param store the id of the store
  * @param fsid the volume that the store belongs to
- * @param troubles the problems that keep the store's agents from their work, as the agents report them
- * @param cold the objects that are being restored from cold storage; null if there are none
+ * @param troubles the problems that keep the store's agents from their work
  * @param verification the state of the verification; null if the store was never verified
  * @param pruned how the last prune has ended, and what it has condemned
- * @param drives the status of the agent with the drives; empty if none runs, null if the store needs no drives
+ * @param hasDrives whether it is a tape store
  * @param space null if the store reports none, as a bucket or tape does
  */
 public record ArchiveProgress(
@@ -37,50 +40,11 @@ public record ArchiveProgress(
         long fsid,
         Agent agent,
         Map<ArchiveTrouble, String> troubles,
-        @Nullable Cold cold,
+        Reports reports,
         @Nullable VerifyState verification,
         PruneState pruned,
-        @Nullable Map<String, String> drives,
-        Rates rates,
+        boolean hasDrives,
         ArchiveStore.@Nullable Space space) {
-    /**
-     * The age up to which an agent's status counts; a running agent reports at least every four minutes. Without this
-     * limit, the problems of a dead agent would show forever. Those of a {@code --once} agent do show until it is run
-     * again.
-     */
-    static final long FRESH_SECONDS = 600;
-
-    /**
-     * The cold objects that programs are waiting for. Times are Unix times, or 0 if unknown.
-     *
-     * @param sinceSeconds when the first object was requested
-     * @param aboutSeconds when the last object is expected to be available
-     */
-    public record Cold(long objects, long sinceSeconds, long aboutSeconds) {
-        static @Nullable Cold of(List<Map<String, String>> reported, long nowSeconds) {
-            long objects = 0;
-            long since = Long.MAX_VALUE;
-            long about = 0;
-            for (Map<String, String> agent : reported) {
-                long count = number(agent, "cold_objects");
-                if (count > 0 && nowSeconds - reportTime(agent) < FRESH_SECONDS) {
-                    objects += count;
-                    since = Math.min(since, number(agent, "cold_since"));
-                    about = Math.max(about, number(agent, "cold_until"));
-                }
-            }
-            return objects == 0 ? null : new Cold(objects, since, about);
-        }
-    }
-
-    /** Returns a copy with one more trouble, which replaces any trouble of the same kind. */
-    public ArchiveProgress with(ArchiveTrouble trouble, String text) {
-        Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
-        all.putAll(troubles);
-        all.put(trouble, text);
-        return new ArchiveProgress(store, fsid, agent, all, cold, verification, pruned, drives, rates, space);
-    }
-
     /** Whether an agent archives into the store. */
     public enum Agent {
         /** An agent holds the store's lock. */
@@ -89,6 +53,51 @@ public record ArchiveProgress(
         DONE,
         /** No agent is running, although one should be. */
         MISSING
+    }
+
+    /**
+     * What the agents have reported.
+     *
+     * @param seconds the Unix time of the reading
+     * @param current the reports that still count; rates that are older than a minute are 0
+     * @param unreadable the mounts of the agents whose recent reports cannot be read
+     */
+    public record Reports(long seconds, List<AgentStatus> current, List<String> unreadable) {
+        static Reports of(List<AgentStatuses.Status> all, long now) {
+            List<AgentStatus> current = new ArrayList<>();
+            List<String> unreadable = new ArrayList<>();
+            for (AgentStatuses.Status status : all) {
+                AgentStatus report = status.report();
+                if (report != null && report.countsAt(now)) {
+                    boolean flows = !report.once() && now - report.seconds() < ByteRate.WINDOW_SECONDS;
+                    current.add(flows ? report : report.with(report.seconds(), AgentStatus.Rates.NONE));
+                } else if (report == null && now - status.modifiedSeconds() < AgentStatus.FRESH_SECONDS) {
+                    unreadable.add(status.agent());
+                }
+            }
+            return new Reports(now, current, unreadable);
+        }
+
+        /** Adds up one rate of all agents. */
+        public long rate(ToLongFunction<AgentStatus.Rates> which) {
+            return current.stream().map(AgentStatus::rates).mapToLong(which).sum();
+        }
+
+        public AgentStatus.Cold cold() {
+            return current.stream()
+                    .filter(report -> report.freshAt(seconds))
+                    .map(AgentStatus::cold)
+                    .reduce(AgentStatus.Cold.NONE, AgentStatus.Cold::plus);
+        }
+
+        /** Returns what the last agent that archived has said of the catalog. */
+        public AgentStatus.Catalog catalog() {
+            return current.stream()
+                    .filter(AgentStatus::archives)
+                    .max(Comparator.comparingLong(AgentStatus::seconds))
+                    .map(report -> report.duties().catalog())
+                    .orElse(AgentStatus.Catalog.NONE);
+        }
     }
 
     /**
@@ -106,13 +115,14 @@ public record ArchiveProgress(
 
     public static ArchiveProgress of(ArchiveStore store, HostClock clock) throws IOException {
         long now = clock.wallTime().seconds();
-        List<Map<String, String>> reported = reports(store);
-        Agent agent = store.isLocked() ? Agent.RUNNING : lastRanOnce(reported) ? Agent.DONE : Agent.MISSING;
-        Map<String, String> archiver = reportOfArchiver(agent == Agent.RUNNING ? reported : List.of(), now);
+        List<AgentStatuses.Status> all = store.statuses().list();
+        Reports reports = Reports.of(all, now);
+        Agent agent = store.isLocked() ? Agent.RUNNING : lastRanOnce(all) ? Agent.DONE : Agent.MISSING;
         VerifyState verification = VerifyState.read(store.storage());
         PruneState pruned = PruneState.read(store.storage());
-        Map<ArchiveTrouble, String> troubles = troubles(store, reported, now);
+        Map<ArchiveTrouble, String> troubles = troubles(store, reports);
         if (verification != null) {
+            AgentStatus archiver = agent == Agent.RUNNING ? archiverOf(reports.current, now) : null;
             troubles.put(ArchiveTrouble.UNVERIFIED, whyUnverified(store, verification, archiver, now));
             troubles.put(ArchiveTrouble.UNPRUNED, pruned.overdue(verification.firstSeconds(), now));
             troubles.values().removeIf(String::isEmpty);
@@ -122,56 +132,54 @@ public record ArchiveProgress(
                 store.fsid(),
                 agent,
                 troubles,
-                Cold.of(reported, now),
+                reports,
                 verification,
                 pruned,
-                store.layout().needsDrives() ? archiver : null,
-                Rates.of(reported, now),
+                store.layout().needsDrives(),
                 store.space());
+    }
+
+    /** Returns a copy with one more trouble, which replaces any trouble of the same kind. */
+    public ArchiveProgress with(ArchiveTrouble trouble, String text) {
+        Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
+        all.putAll(troubles);
+        all.put(trouble, text);
+        return new ArchiveProgress(store, fsid, agent, all, reports, verification, pruned, hasDrives, space);
+    }
+
+    /** Returns the report of the agent that archives into the store; null if none runs, or it has not reported. */
+    public @Nullable AgentStatus archiver() {
+        return agent == Agent.RUNNING ? archiverOf(reports.current, reports.seconds) : null;
+    }
+
+    /** Returns the latest report of an agent that archives; null if there is no recent one. */
+    public static @Nullable AgentStatus archiverOf(List<AgentStatus> reports, long nowSeconds) {
+        return reports.stream()
+                .filter(report -> report.archives() && report.freshAt(nowSeconds))
+                .max(Comparator.comparingLong(AgentStatus::seconds))
+                .orElse(null);
     }
 
     /** Returns why the verification of a store or of its cartridges is overdue; empty if it is not. */
     private static String whyUnverified(
-            ArchiveStore store, VerifyState verification, Map<String, String> archiver, long nowSeconds)
+            ArchiveStore store, VerifyState verification, @Nullable AgentStatus archiver, long nowSeconds)
             throws IOException {
         String problem = verification.problem(nowSeconds);
         if (!problem.isEmpty()) {
             return problem;
         }
         // Only without the agent's report are the records of all cartridges read.
-        UnreadMedium oldest = UnreadMedium.of(archiver);
+        AgentStatus.Drives drives = archiver == null ? null : archiver.duties().drives();
+        UnreadMedium oldest = drives == null ? null : drives.unread();
         long maxAge = verification.pace().maxAgeSeconds();
         return oldest == null ? store.layout().unreadMedia(maxAge, nowSeconds) : oldest.problem(maxAge, nowSeconds);
-    }
-
-    private static List<Map<String, String>> reports(ArchiveStore store) throws IOException {
-        return store.statuses().list().stream()
-                .map(AgentStatuses.Status::values)
-                .toList();
-    }
-
-    /**
-     * Returns the status of the agent that archives into a store; empty if there is none. Only the statuses are read,
-     * so a killed agent still counts for some minutes.
-     */
-    public static Map<String, String> reportOfArchiver(ArchiveStore store, long nowSeconds) throws IOException {
-        return reportOfArchiver(reports(store), nowSeconds);
-    }
-
-    private static Map<String, String> reportOfArchiver(List<Map<String, String>> reported, long nowSeconds) {
-        return reported.stream()
-                .filter(agent -> "true".equals(agent.get("archives")))
-                .max(Comparator.comparingLong(ArchiveProgress::reportTime))
-                .filter(agent -> nowSeconds - reportTime(agent) < FRESH_SECONDS)
-                .orElse(Map.of());
     }
 
     /**
      * Collects the troubles of a store and its agents. Whether the store is full is checked here too, because an agent
      * that cannot write to the store cannot report that.
      */
-    private static Map<ArchiveTrouble, String> troubles(
-            ArchiveStore store, List<Map<String, String>> reported, long nowSeconds) throws IOException {
+    private static Map<ArchiveTrouble, String> troubles(ArchiveStore store, Reports reports) throws IOException {
         Map<ArchiveTrouble, String> found = new EnumMap<>(ArchiveTrouble.class);
         if (store.isFull()) {
             found.put(ArchiveTrouble.STORE, "no space is left in it");
@@ -185,45 +193,24 @@ public record ArchiveProgress(
         if (!exposure.isEmpty()) {
             found.put(ArchiveTrouble.EXPOSED, exposure);
         }
-        for (Map<String, String> agent : reported) {
-            boolean ends = agent.getOrDefault("once", "").equals("true");
-            if (ends || nowSeconds - reportTime(agent) < FRESH_SECONDS) {
-                for (ArchiveTrouble trouble : ArchiveTrouble.values()) {
-                    String text = agent.get(trouble.line());
-                    if (text != null) {
-                        found.putIfAbsent(trouble, text);
-                    }
-                }
-            }
-        }
+
+        reports.current.forEach(
+                report -> report.troubles().forEach(trouble -> found.putIfAbsent(trouble.kind(), trouble.summary())));
         return found;
     }
 
-    /** Returns whether the agent with this status may still be running. */
-    static boolean mayRun(Map<String, String> reported, long nowSeconds) {
-        return !"true".equals(reported.get("once")) && nowSeconds - reportTime(reported) < FRESH_SECONDS;
-    }
-
-    /** Returns the Unix time at which an agent wrote its status; -1 if the status has no time. */
-    public static long reportTime(Map<String, String> reported) {
-        return number(reported, "time");
-    }
-
-    static long number(Map<String, String> reported, String name) {
-        String value = reported.getOrDefault(name, "");
-        return value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
-    }
-
-    /** Returns whether the last agent that archived was run with {@code --once}. */
-    private static boolean lastRanOnce(List<Map<String, String>> reported) {
-        long last = -1;
-        boolean once = false;
-        for (Map<String, String> agent : reported) {
-            if (agent.getOrDefault("archives", "").equals("true") && reportTime(agent) > last) {
-                last = reportTime(agent);
-                once = agent.getOrDefault("once", "").equals("true");
-            }
-        }
-        return once;
+    /**
+     * Returns whether the last agent that archived was run with {@code --once}. An unreadable one may not have been.
+     */
+    private static boolean lastRanOnce(List<AgentStatuses.Status> all) {
+        return all.stream()
+                .filter(status -> status.report() == null || status.report().archives())
+                .max(Comparator.comparingLong((AgentStatuses.Status status) -> status.report() == null
+                                ? status.modifiedSeconds()
+                                : status.report().seconds())
+                        .thenComparing(status -> status.report() != null))
+                .map(AgentStatuses.Status::report)
+                .filter(AgentStatus::once)
+                .isPresent();
     }
 }

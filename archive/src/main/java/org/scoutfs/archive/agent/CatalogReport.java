@@ -1,12 +1,10 @@
 package org.scoutfs.archive.agent;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
-import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.hosts.ArchiveContext;
-import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 
 /**
@@ -28,7 +26,8 @@ final class CatalogReport {
     /** The value of that counter which the latest state includes. */
     private long savedRecords;
 
-    private volatile String status = "";
+    private volatile @Nullable CatalogState state;
+    private volatile String remark = "";
     private volatile String problem = "";
 
     CatalogReport(ArchiveContext context, ArchiveStore store, StateListener listener) {
@@ -37,13 +36,15 @@ final class CatalogReport {
         this.listener = listener;
     }
 
-    /**
-     * Returns {@code name value} lines with the time of the latest state, and what the catalog has cost. Thread-safe.
-     */
-    String status(String progress) {
-        return status
-                + (progress.isEmpty() ? "" : AgentStatuses.CATALOG_PROGRESS + " " + progress + "\n")
-                + listener.status();
+    /** Returns the part of the agent's status that is about the catalog. Thread-safe. */
+    AgentStatus.Catalog status(String progress) {
+        CatalogState latest = state;
+        return new AgentStatus.Catalog(
+                latest == null ? "" : latest.name(),
+                latest == null ? 0 : latest.unixSeconds(),
+                listener.copiedSeconds(),
+                progress,
+                remark);
     }
 
     /** Notes that the latest state has all that the volume had when the listener's counter had this value. */
@@ -68,17 +69,8 @@ final class CatalogReport {
         // Of a copied state, only the time tells which records it has.
         savedRecords = latest.unixSeconds() > recordsSeconds ? records : savedRecords;
         listener.latestIs(latest, savedRecords);
-        CatalogKeeper.Costs costs = writer == null ? CatalogKeeper.Costs.NONE : writer.costs();
-        String remark = writer == null ? "" : writer.shortfall();
-        status = String.format(
-                        Locale.ROOT,
-                        "catalog_time %d\ncatalog_records %d\ncatalog_bytes %d\ncatalog_ms %d\n",
-                        latest.unixSeconds(),
-                        costs.records(),
-                        costs.bytes(),
-                        costs.nanos() / 1_000_000)
-                + AgentStatuses.CATALOG_STATE + " " + latest.name() + "\n"
-                + (remark.isEmpty() ? "" : AgentStatuses.CATALOG_REMARK + " " + remark + "\n");
+        remark = writer == null ? "" : writer.shortfall();
+        state = latest;
     }
 
     /** Returns whether the catalog has not been up to date since a failure. Thread-safe. */

@@ -13,6 +13,7 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogKeeper;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.History;
@@ -82,7 +83,7 @@ final class CatalogWork implements AutoCloseable {
     }
 
     /** Returns lines for the status of the agent. Thread-safe. */
-    String status() {
+    AgentStatus.Catalog status() {
         StateWriter own = writer;
         return report.status(own == null ? "" : own.progress());
     }

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.copy.FileResults;
 import org.scoutfs.archive.copy.StoreWriter;
 import org.scoutfs.archive.space.RecallLane;
 import org.scoutfs.archive.space.Staging;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.FsException;
 
@@ -81,9 +83,9 @@ public interface Devices extends AutoCloseable {
     /** Starts the tasks that operate the drives. */
     default void start() {}
 
-    /** Returns the lines about the drives that the agent adds to its status in a store. */
-    default String status(ArchiveStore store) throws IOException {
-        return "";
+    /** Returns what the agent reports on a store's drives; null if it does not serve them. */
+    default AgentStatus.@Nullable Drives status(ArchiveStore store) throws IOException {
+        return null;
     }
 
     /** Whether any writer has started copies that it has not confirmed yet. */

@@ -66,7 +66,7 @@ public final class FormerOwners {
         if (store.fsid() == Ownership.NO_VOLUME) {
             return Ownership.retiredText(store);
         }
-        return "the volume at %s is not archived into %s, which belongs to the volume with fsid %016x: give it back with 'scoutfs archive adopt', or make a new store"
+        return "the volume at %s is not archived into %s, which belongs to the volume with fsid %016x: give it back with 'scoutfs archive store accept', or make a new store"
                 .formatted(mountPoint, store.location(), store.fsid());
     }
 }

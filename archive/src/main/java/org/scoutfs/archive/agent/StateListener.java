@@ -23,8 +23,8 @@ public interface StateListener {
     /** Is called after the store has got changed settings of the volume. */
     default void settingsCopied() {}
 
-    /** Returns lines for the status of the agent. */
-    default String status() {
-        return "";
+    /** Returns the Unix time of the latest state that the other media have; 0 if there is none. */
+    default long copiedSeconds() {
+        return 0;
     }
 }

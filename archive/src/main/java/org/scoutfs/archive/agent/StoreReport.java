@@ -1,18 +1,19 @@
 package org.scoutfs.archive.agent;
 
 import java.io.IOException;
-import java.util.Locale;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.AgentTroubles;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.ByteRate;
 import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.RewriteLimit;
-import org.scoutfs.archive.store.StorePosition;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.HostClock;
@@ -29,7 +30,7 @@ final class StoreReport {
     private final String agent;
     private final ArchiveStore store;
     private final @Nullable StoreWork work;
-    private final Lines more;
+    private final DutySource more;
     private final AgentOptions options;
     private final HostClock clock;
     private final AgentLog log;
@@ -39,33 +40,32 @@ final class StoreReport {
     private final ByteRate receiving;
     private final ReentrantLock lock = new ReentrantLock();
     private final RewriteLimit limit;
-    private String saved = "";
+    /** The saved status without its time and rates, so that rates that only decay cause no write. */
+    private @Nullable AgentStatus saved;
 
-    /** The part of the saved status that other processes act on: the role and the troubles. */
-    private String savedEssentials = "";
-
+    private long savedMovedBytes;
     private long savedNanos;
 
     /** The last logged description of how other users can access the store. */
     private String exposure = "";
 
-    /** Supplies lines for the status. */
+    /** Supplies the part of the status that is about the work for the store. */
     @FunctionalInterface
-    interface Lines {
-        String get() throws IOException;
+    interface DutySource {
+        AgentStatus.Duties get() throws IOException;
     }
 
     /**
      * Creates the report.
      *
      * @param work null if this agent never archives into the store
-     * @param more supplies the status lines about the store's catalog and tape drives
+     * @param more supplies the state of the store's catalog and tape drives
      */
     StoreReport(
             Volume volume,
             ArchiveStore store,
             @Nullable StoreWork work,
-            Lines more,
+            DutySource more,
             AgentOptions options,
             HostClock clock,
             AgentLog log) {
@@ -103,32 +103,39 @@ final class StoreReport {
         lock.lock();
         try {
             boolean archives = work != null && work.isHeld();
-            StorePosition own = work != null && archives ? work.history().position() : null;
-            String troubles = log.troubles().lines(id -> id == store.id());
-            String essentials = archives + troubles;
-            if (!last && !limit.allows(!essentials.equals(savedEssentials))) {
+            List<AgentTroubles.Trouble> troubles = log.troubles().list(id -> id == store.id());
+            // Other processes act on the role and the troubles.
+            boolean essential = saved == null
+                    || saved.archives() != archives
+                    || !saved.troubles().equals(troubles);
+            if (!last && !limit.allows(essential)) {
                 return;
             }
-            String rest = coldObjectLines() + more.get() + log.countLines() + troubles;
-            String essence = archives + (own == null ? "" : own.seq() + " " + own.unarchivedFiles()) + rest
-                    + store.links().up().movedBytes() + " "
-                    + store.links().down().movedBytes();
-            // The transfer rates are not part of the comparison, so that rates that only decay cause no write of the
-            // status.
-            Rates rates = new Rates(archiving.sample(), staging.sample());
-            String traffic = Rates.trafficLines(sending.sample(), receiving.sample());
-            if (!essence.equals(saved)
+            AgentStatus status = new AgentStatus(
+                    0,
+                    new AgentStatus.Process(volume.hostName(), volume.pid()),
+                    archives,
+                    options.once(),
+                    AgentStatus.Rates.NONE,
+                    coldObjects(),
+                    more.get(),
+                    log.counts(),
+                    troubles,
+                    log.troubles().coldFiles());
+            long movedBytes =
+                    store.links().up().movedBytes() + store.links().down().movedBytes();
+            AgentStatus.Rates rates =
+                    new AgentStatus.Rates(archiving.sample(), staging.sample(), sending.sample(), receiving.sample());
+            if (!status.equals(saved)
+                    || movedBytes != savedMovedBytes
                     || store.uses().isChanged()
                     || store.reads().isChanged()
                     || store.staged().times().isChanged()
                     || clock.nanoTime() - savedNanos >= UNCHANGED_NANOS) {
-                store.statuses()
-                        .save(
-                                agent,
-                                head(archives, own == null ? store.position() : own) + rates.lines() + traffic + rest);
+                store.statuses().save(agent, status.with(clock.wallTime().seconds(), rates));
                 limit.countWrite();
-                saved = essence;
-                savedEssentials = essentials;
+                saved = status;
+                savedMovedBytes = movedBytes;
                 savedNanos = clock.nanoTime();
                 store.reads().save(agent);
                 store.staged().times().save(agent);
@@ -143,42 +150,12 @@ final class StoreReport {
         }
     }
 
-    private String head(boolean archives, StorePosition position) {
-        return String.format(
-                Locale.ROOT,
-                """
-                time %d
-                host %s
-                pid %d
-                mount %s
-                archives %s
-                once %s
-                position %s
-                to_try_again %d
-                """,
-                clock.wallTime().seconds(),
-                volume.hostName(),
-                volume.pid(),
-                options.path(),
-                archives,
-                options.once(),
-                Long.toUnsignedString(position.seq()),
-                position.unarchivedFiles());
-    }
-
-    /** Returns the status lines about objects that are being restored from cold storage; empty if there are none. */
-    private String coldObjectLines() {
-        long count = 0;
-        long since = Long.MAX_VALUE;
-        long about = 0;
+    private AgentStatus.Cold coldObjects() {
+        AgentStatus.Cold all = AgentStatus.Cold.NONE;
         for (ColdObjectException object : store.storage().pendingRestores()) {
-            count++;
-            since = Math.min(since, object.sinceSeconds());
-            about = Math.max(about, object.aboutSeconds());
+            all = all.plus(new AgentStatus.Cold(1, object.sinceSeconds(), object.aboutSeconds()));
         }
-        return count == 0
-                ? ""
-                : String.format(Locale.ROOT, "cold_objects %d\ncold_since %d\ncold_until %d\n", count, since, about);
+        return all;
     }
 
     /** Keeps other users out of the store, or logs why that fails, once for each reason. */

@@ -110,7 +110,7 @@ public final class StrandedSearch {
                     + advice(file);
             troubles.report(ArchiveTrouble.LOST, file.ino(), text);
             if (reported.add(file.ino()) && reported.size() == 1) {
-                context.log().problem(text + "; 'scoutfs archive store list' shows the details");
+                context.log().problem(text + "; 'scoutfs status --long' shows the details");
             }
             over.remove(file.ino());
         }

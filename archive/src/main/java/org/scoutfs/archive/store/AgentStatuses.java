@@ -3,30 +3,20 @@ package org.scoutfs.archive.store;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.libc.NameText;
+import tools.jackson.core.JacksonException;
+import tools.jackson.jr.ob.JSON;
 
 /**
- * The status that the agent of each mount last wrote to the store. Each is an object {@code status/IDENT} with lines of
- * a name and a value. Thread-safe.
+ * The status that the agent of each mount last wrote to the store. Each is an object {@code status/IDENT} with an
+ * {@link AgentStatus}. Thread-safe.
  */
 public final class AgentStatuses {
-    /** The name of the status line by which an agent confirms that it copies no more files into the store. */
-    public static final String RETIRING = "retiring";
-
-    /** The name of the status line that names the latest state. It appears once the store has got the catalog. */
-    public static final String CATALOG_STATE = "catalog_state";
-
-    /** The name of the status line that says how far a complete state of the catalog is. */
-    public static final String CATALOG_PROGRESS = "catalog_progress";
-
-    /** The name of the status line that says what the latest state of the catalog has left undone. */
-    public static final String CATALOG_REMARK = "catalog_remark";
-
     private static final String FOLDER = "status/";
     private static final long FORMER_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
@@ -35,21 +25,13 @@ public final class AgentStatuses {
     private final List<RecentUses> otherTimes;
 
     /**
-     * The status that one agent last wrote.
+     * The object of one agent.
      *
-     * @param agent the name of the agent
+     * @param agent the name of the agent's mount
+     * @param report null if it is damaged, or another release has written it
      * @param modifiedSeconds when it was written, by the clock of the store
      */
-    public record Status(String agent, String text, long modifiedSeconds) {
-        /** Returns the value of each line by its name. If a name occurs several times, the first line counts. */
-        public Map<String, String> values() {
-            Map<String, String> values = new HashMap<>();
-            text.lines()
-                    .map(line -> line.split(" ", 2))
-                    .forEach(words -> values.putIfAbsent(words[0], words[words.length - 1]));
-            return values;
-        }
-    }
+    public record Status(String agent, @Nullable AgentStatus report, long modifiedSeconds) {}
 
     AgentStatuses(ObjectStorage storage, RecentUses uses, List<RecentUses> otherTimes) {
         this.otherTimes = otherTimes;
@@ -57,8 +39,8 @@ public final class AgentStatuses {
         this.uses = uses;
     }
 
-    public void save(String agent, String text) throws IOException {
-        storage.put(FOLDER + agent, NameText.encode(text));
+    public void save(String agent, AgentStatus status) throws IOException {
+        storage.put(FOLDER + agent, NameText.encode(JSON.std.asString(status)));
         uses.save(agent);
     }
 
@@ -67,14 +49,27 @@ public final class AgentStatuses {
         List<Status> all = new ArrayList<>();
         storage.forEach(FOLDER, object -> {
             try {
-                String text = NameText.decode(storage.get(object.name()));
-                all.add(new Status(object.name().substring(FOLDER.length()), text, object.modifiedSeconds()));
+                AgentStatus report = parse(storage.get(object.name()));
+                all.add(new Status(object.name().substring(FOLDER.length()), report, object.modifiedSeconds()));
             } catch (NoSuchFileException e) {
                 // The status was removed after it was listed.
             }
             return true;
         });
         return all;
+    }
+
+    private static @Nullable AgentStatus parse(byte[] bytes) {
+        try {
+            return JSON.std.beanFrom(AgentStatus.class, NameText.decode(bytes));
+        } catch (JacksonException e) {
+            return null;
+        }
+    }
+
+    /** Returns the reports that can be read. */
+    public List<AgentStatus> reports() throws IOException {
+        return list().stream().map(Status::report).filter(Objects::nonNull).toList();
     }
 
     /**

@@ -2,15 +2,15 @@ package org.scoutfs.archive.tape;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.AgentStatus;
 import tools.jackson.core.JacksonException;
 import tools.jackson.jr.ob.JSON;
 
 /**
- * What the agent with the drives knows about a tape store, kept as JSON in one line of the agent's status. The line
- * does not change while the agent is idle.
+ * What the agent with the drives knows about a tape store, kept as JSON in the agent's status. It does not change while
+ * the agent is idle.
  *
  * @param problem why the devices cannot be reached; otherwise empty
  * @param alerts the TapeAlert flags of the changer
@@ -18,8 +18,6 @@ import tools.jackson.jr.ob.JSON;
  */
 public record LibraryReport(
         String problem, List<Drive> drives, List<Flag> alerts, long loads, Stock stock, Counts counts, Queues queues) {
-    /** The start of the status line with this report. */
-    public static final String PREFIX = "library";
 
     /**
      * The status of one drive.
@@ -116,14 +114,15 @@ public record LibraryReport(
         return failures;
     }
 
-    public String lines() {
-        return PREFIX + " " + JSON.std.asString(this) + "\n";
+    public String json() {
+        return JSON.std.asString(this);
     }
 
     /** Returns the report in an agent's status; null if it has none, or a damaged one. */
-    public static @Nullable LibraryReport of(Map<String, String> status) {
+    public static @Nullable LibraryReport of(AgentStatus status) {
+        AgentStatus.Drives drives = status.duties().drives();
         try {
-            return JSON.std.beanFrom(LibraryReport.class, status.getOrDefault(PREFIX, "null"));
+            return drives == null ? null : JSON.std.beanFrom(LibraryReport.class, drives.library());
         } catch (JacksonException e) {
             return null;
         }

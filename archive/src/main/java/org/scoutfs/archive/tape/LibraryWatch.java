@@ -30,7 +30,7 @@ final class LibraryWatch {
     /**
      * The line about the cartridge that has waited longest for a verification, and the records that it was made from.
      */
-    private String unreadLine = "";
+    private @Nullable UnreadMedium unread;
 
     private List<CartridgeRecord> unreadOf = List.of();
 
@@ -100,15 +100,15 @@ final class LibraryWatch {
         return all;
     }
 
-    /** Returns the status line that spares other processes a read of the records of all cartridges. */
-    String unreadLine() throws IOException {
+    /** Returns the cartridge that has waited longest for a verification; null if there is none. */
+    @Nullable
+    UnreadMedium unread() throws IOException {
         List<CartridgeRecord> all = cartridges();
         if (!all.equals(unreadOf)) {
-            UnreadMedium oldest = UnreadCartridges.oldest(data);
-            unreadLine = oldest == null ? "" : oldest.line();
+            unread = UnreadCartridges.oldest(data);
             unreadOf = all;
         }
-        return unreadLine;
+        return unread;
     }
 
     private static LibraryReport.Drive drive(LibraryState.DriveState drive) {

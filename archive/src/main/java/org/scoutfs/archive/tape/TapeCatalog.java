@@ -131,9 +131,9 @@ public final class TapeCatalog implements StateListener {
     }
 
     @Override
-    public String status() {
+    public long copiedSeconds() {
         CatalogOnTape.Copy copy = last;
-        return copy == null ? "" : "tape_catalog_time " + copy.stateSeconds() + "\n";
+        return copy == null ? 0 : copy.stateSeconds();
     }
 
     /**

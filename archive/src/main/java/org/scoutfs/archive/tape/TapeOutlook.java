@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.Explanation;
 import org.scoutfs.archive.agent.Plan;
 import org.scoutfs.archive.rules.FileStatus;
@@ -125,6 +124,6 @@ final class TapeOutlook {
      * would drop this process's own lock.
      */
     private TapeProgress progress(ArchiveStore store) throws IOException {
-        return TapeProgress.of(ArchiveProgress.reportOfArchiver(store, now));
+        return TapeProgress.lastReported(store, now);
     }
 }

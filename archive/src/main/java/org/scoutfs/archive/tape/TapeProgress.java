@@ -2,12 +2,12 @@ package org.scoutfs.archive.tape;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.agent.ArchiveProgress;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.host.HostClock;
 
@@ -26,21 +26,18 @@ public record TapeProgress(@Nullable LibraryReport library, long seconds, String
 
     /** Returns the tape status of a store, or null if it is not a tape store. */
     public static @Nullable TapeProgress of(ArchiveProgress progress) {
-        return progress.drives() == null ? null : of(progress.drives());
+        return progress.hasDrives() ? of(progress.archiver()) : null;
     }
 
-    /**
-     * Parses the tape status.
-     *
-     * @param report the status of the agent with the drives; empty if there is none
-     */
-    public static TapeProgress of(Map<String, String> report) {
-        return report.isEmpty()
+    /** Returns the last report of the agent with the drives. A killed agent still counts for some minutes. */
+    static TapeProgress lastReported(ArchiveStore store, long nowSeconds) throws IOException {
+        return of(ArchiveProgress.archiverOf(store.statuses().reports(), nowSeconds));
+    }
+
+    private static TapeProgress of(@Nullable AgentStatus report) {
+        return report == null
                 ? UNKNOWN
-                : new TapeProgress(
-                        LibraryReport.of(report),
-                        ArchiveProgress.reportTime(report),
-                        report.getOrDefault(ArchiveTrouble.STORE.line(), ""));
+                : new TapeProgress(LibraryReport.of(report), report.seconds(), report.trouble(ArchiveTrouble.STORE));
     }
 
     /**
@@ -54,8 +51,7 @@ public record TapeProgress(@Nullable LibraryReport library, long seconds, String
         List<String> lost = CartridgeRecord.barcodes(data.cartridges().all(), CartridgeRecord.State.LOST);
         Set<String> suspect = data.cartridges().suspect();
         for (long start = clock.nanoTime(); clock.nanoTime() - start < REPORT_NANOS; clock.sleep(POLL_NANOS)) {
-            LibraryReport library =
-                    of(ArchiveProgress.reportOfArchiver(store, clock.wallTime().seconds())).library;
+            LibraryReport library = lastReported(store, clock.wallTime().seconds()).library;
             if (library == null
                     || !store.isLocked()
                     || (library.counts().lost().equals(lost)

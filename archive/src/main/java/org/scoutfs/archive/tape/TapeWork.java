@@ -23,6 +23,7 @@ import org.scoutfs.archive.copy.FileResults;
 import org.scoutfs.archive.copy.StoreWriter;
 import org.scoutfs.archive.space.RecallLane;
 import org.scoutfs.archive.space.Staging;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -257,13 +258,13 @@ public final class TapeWork implements Devices {
      * Returns the status lines about the library, or an empty string unless this agent serves the drives of the store.
      */
     @Override
-    public String status(ArchiveStore store) throws IOException {
+    public AgentStatus.@Nullable Drives status(ArchiveStore store) throws IOException {
         Writer writer = writerOf(store);
         if (writer == null || !writer.isHeld() || once || threads.isEnding()) {
-            return "";
+            return null;
         }
         LibraryReport report = writer.watch.report(libraries.of(store), writer.copies.queues(order.size(store)));
-        return report == null ? "" : report.lines() + writer.watch.unreadLine();
+        return report == null ? null : new AgentStatus.Drives(report.json(), writer.watch.unread());
     }
 
     /**

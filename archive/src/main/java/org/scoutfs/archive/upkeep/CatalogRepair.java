@@ -16,7 +16,6 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.hosts.ArchiveContext;
-import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.DamageNotes;
@@ -158,8 +157,8 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
     private Set<CatalogState> awaited(Set<CatalogState> lacking, Catalog catalog, List<CatalogState> own)
             throws FsException, IOException {
         boolean hasAgent = store.isLocked();
-        List<CatalogState> reported = store.statuses().list().stream()
-                .map(status -> CatalogState.parse(status.values().getOrDefault(AgentStatuses.CATALOG_STATE, "")))
+        List<CatalogState> reported = store.statuses().reports().stream()
+                .map(status -> CatalogState.parse(status.duties().catalog().state()))
                 .filter(Objects::nonNull)
                 .toList();
         boolean isNew = hasAgent

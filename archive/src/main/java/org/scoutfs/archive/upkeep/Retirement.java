@@ -16,6 +16,7 @@ import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Role;
 import org.scoutfs.archive.hosts.Roster;
 import org.scoutfs.archive.past.Handover;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -317,17 +318,18 @@ public final class Retirement {
         }
     }
 
-    /** Returns the status of the agent that archives into the store by the roster; empty if there is none. */
-    private Map<String, String> statusOfArchiver() throws FsException, IOException {
+    /** Returns whether the agent that archives into the store by the roster reports that the store is retiring. */
+    private boolean isConfirmed() throws FsException, IOException {
         List<String> mounts = Roster.readAll(volume).claiming(Role.archiving(store.id())).stream()
                 .map(agent -> agent.who().mount())
                 .toList();
         for (AgentStatuses.Status status : store.statuses().list()) {
-            if (mounts.contains(status.agent()) && "true".equals(status.values().get("archives"))) {
-                return status.values();
+            AgentStatus report = status.report();
+            if (mounts.contains(status.agent()) && report != null && report.archives()) {
+                return report.duties().retiring();
             }
         }
-        return Map.of();
+        return false;
     }
 
     /**
@@ -337,7 +339,7 @@ public final class Retirement {
     private void awaitConfirmation() throws FsException, IOException, InterruptedException {
         long start = clock.nanoTime();
         boolean needsAgent = store.layout().needsDrives();
-        while (store.isLocked() ? !statusOfArchiver().containsKey(AgentStatuses.RETIRING) : needsAgent) {
+        while (store.isLocked() ? !isConfirmed() : needsAgent) {
             if (clock.nanoTime() - start >= AGENT_NANOS) {
                 throw store.isLocked()
                         ? new FsException(

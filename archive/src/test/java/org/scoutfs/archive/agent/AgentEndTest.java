@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 
@@ -52,11 +53,11 @@ class AgentEndTest {
     void objectsOfFormerMountsGoAndTheirRecallTimesStay() throws Exception {
         ArchiveStore former = f.store();
         former.uses().add(7, 500);
-        former.statuses().save("former", "time 1\n");
-        former.statuses().save("other", "time 2\n");
+        former.statuses().save("former", TestStatus.report(1, false, false));
+        former.statuses().save("other", TestStatus.report(2, false, false));
         Files.setLastModifiedTime(f.root.resolve("status/former"), FileTime.fromMillis(0));
         ArchiveStore own = f.store();
-        own.statuses().save("own", "time 3\n");
+        own.statuses().save("own", TestStatus.report(3, false, false));
 
         own.statuses().removeFormer("own");
 

@@ -19,6 +19,7 @@ import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
 import org.scoutfs.archive.space.ProgramRecalls;
 import org.scoutfs.archive.space.Staging;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.History;
@@ -112,7 +113,14 @@ public final class AgentMinute {
                         new StoreSteps(staging.context().stores(), session),
                         MINUTE_MS,
                         List.of())) {
-            StoreReport report = new StoreReport(volume, store, work, catalog::status, options, clock, log);
+            StoreReport report = new StoreReport(
+                    volume,
+                    store,
+                    work,
+                    () -> new AgentStatus.Duties(false, catalog.status(), null),
+                    options,
+                    clock,
+                    log);
             ProgramRecalls stager = new ProgramRecalls(TestContexts.queue(staging, threads), true);
             roster.add(work);
             for (int ms = 0; ms < MINUTE_MS; ms += POLL_MS) {

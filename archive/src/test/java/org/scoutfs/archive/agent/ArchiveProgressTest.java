@@ -2,6 +2,8 @@ package org.scoutfs.archive.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.scoutfs.archive.TestStatus.report;
+import static org.scoutfs.archive.TestStatus.trouble;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,15 +16,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.ArchiveProgress.Agent;
 import org.scoutfs.archive.backend.DirectoryStorage;
 import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.AgentStatuses;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.UnreadMedium;
 import org.scoutfs.archive.store.VerifyState;
+import org.scoutfs.libc.NameText;
 
 /** Others see whether somebody archives, and do not disturb him. */
 class ArchiveProgressTest {
@@ -40,9 +46,8 @@ class ArchiveProgressTest {
         TestStores.createVersion1(dir, 1, FSID);
         assertThat(ArchiveProgress.of(dir.toString()))
                 .usingRecursiveComparison()
-                .ignoringFields("store", "space")
-                .isEqualTo(new ArchiveProgress(
-                        0, FSID, Agent.MISSING, Map.of(), null, null, PruneState.NONE, null, Rates.NONE, null));
+                .ignoringFields("store", "space", "reports")
+                .isEqualTo(TestStatus.progress(0, FSID, Agent.MISSING, Map.of(), AgentStatus.Rates.NONE, null));
         assertThat(ArchiveProgress.of(dir.toString()).space())
                 .extracting(ArchiveStore.Space::sizeBytes)
                 .isEqualTo(Files.getFileStore(dir).getTotalSpace());
@@ -53,10 +58,10 @@ class ArchiveProgressTest {
         }
         assertThat(agent()).isEqualTo(Agent.MISSING);
 
-        store.statuses().save("f.1.r.1", "time 100\narchives true\nonce true\n");
-        store.statuses().save("f.1.r.2", "time 300\narchives false\nonce false\n");
+        store.statuses().save("f.1.r.1", report(100, true, true));
+        store.statuses().save("f.1.r.2", report(300, false, false));
         assertThat(agent()).isEqualTo(Agent.DONE);
-        store.statuses().save("f.1.r.3", "time 200\narchives true\n");
+        store.statuses().save("f.1.r.3", report(200, true, false));
         assertThat(agent()).isEqualTo(Agent.MISSING);
     }
 
@@ -65,11 +70,14 @@ class ArchiveProgressTest {
         TestStores.createVersion1(dir, 1, FSID);
         ArchiveStore store = ArchiveStore.open(dir, 1);
         long now = System.currentTimeMillis() / 1000;
-        store.statuses().save("f.1.r.1", "time 100\nonce false\nlost_problem of an agent that has died\n");
+        store.statuses()
+                .save("f.1.r.1", report(100, false, false, trouble(ArchiveTrouble.LOST, "of an agent that has died")));
         assertThat(ArchiveProgress.of(dir.toString()).troubles()).isEmpty();
 
-        store.statuses().save("f.1.r.2", "time " + now + "\nonce false\nstore_problem No space left on device\n");
-        store.statuses().save("f.1.r.3", "time 100\nonce true\narchiving_problem /a: no permission\n");
+        store.statuses()
+                .save("f.1.r.2", report(now, false, false, trouble(ArchiveTrouble.STORE, "No space left on device")));
+        store.statuses()
+                .save("f.1.r.3", report(100, false, true, trouble(ArchiveTrouble.ARCHIVING, "/a: no permission")));
         assertThat(ArchiveProgress.of(dir.toString()).troubles())
                 .containsExactly(
                         Map.entry(ArchiveTrouble.STORE, "No space left on device"),
@@ -117,12 +125,65 @@ class ArchiveProgressTest {
 
     @Test
     void theRatesOfAgentsThatHaveJustReportedAreAddedUp() {
-        List<Map<String, String>> reported = Stream.of(
-                        "time 1000\n", "time 990\n", "time 900\n", "time 1000\nonce true\n")
-                .map(head -> new AgentStatuses.Status("agent", head + new Rates(5, 7).lines(), 0).values())
+        List<AgentStatuses.Status> all = Stream.of(
+                        report(1000, false, false),
+                        report(990, false, false),
+                        report(900, false, false),
+                        report(1000, false, true))
+                .map(report -> new AgentStatuses.Status(
+                        "agent", report.with(report.seconds(), new AgentStatus.Rates(5, 7, 0, 0)), 0))
                 .toList();
 
-        assertThat(Rates.of(reported, 1000)).isEqualTo(new Rates(10, 14));
+        assertThat(ArchiveProgress.Reports.of(all, 1000).rate(AgentStatus.Rates::archiving))
+                .isEqualTo(10);
+        assertThat(ArchiveProgress.Reports.of(all, 1000).rate(AgentStatus.Rates::staging))
+                .isEqualTo(14);
+    }
+
+    @Test
+    void aReportIsReadAsItWasWritten() throws Exception {
+        ArchiveStore store = storeOfAge(0);
+        String odd = NameText.decode(new byte[] {'"', '\n', (byte) 0xff});
+        AgentStatus report = new AgentStatus(
+                1,
+                new AgentStatus.Process("host", 2),
+                true,
+                true,
+                new AgentStatus.Rates(3, 4, 5, 6),
+                new AgentStatus.Cold(7, 8, 9),
+                new AgentStatus.Duties(
+                        true,
+                        new AgentStatus.Catalog("state", 10, 11, "progress", "remark"),
+                        new AgentStatus.Drives("{}", new UnreadMedium("A1", 12))),
+                Map.of("files", 13L),
+                List.of(trouble(ArchiveTrouble.LOST, odd)),
+                List.of("/cold"));
+
+        store.statuses().save("agent", report);
+
+        assertThat(store.statuses().reports()).containsExactly(report);
+    }
+
+    @Test
+    void aReportThatCannotBeReadIsUnknown() throws Exception {
+        ArchiveStore store = storeOfAge(0);
+        store.statuses().save("earlier", report(100, true, true));
+        String sound = Files.readString(dir.resolve("status/earlier"));
+        for (String text : List.of(
+                "",
+                "null",
+                "{}",
+                "[]",
+                "time 1\nonce true\n",
+                sound.substring(0, 50),
+                sound.replace("\"troubles\":[]", "\"troubles\":[{}]"))) {
+            Files.writeString(dir.resolve("status/later"), text);
+
+            assertThat(ArchiveProgress.of(dir.toString()).reports().unreadable())
+                    .as(text)
+                    .containsExactly("later");
+            assertThat(agent()).isEqualTo(Agent.MISSING);
+        }
     }
 
     @Test
@@ -134,11 +195,15 @@ class ArchiveProgressTest {
     void objectsThatComeFromColdStorageAreCounted() throws Exception {
         TestStores.createVersion1(dir, 1, FSID);
         ArchiveStore store = ArchiveStore.open(dir, 1);
-        assertThat(ArchiveProgress.of(dir.toString()).cold()).isNull();
+        assertThat(ArchiveProgress.of(dir.toString()).reports().cold().objects())
+                .isZero();
         long now = System.currentTimeMillis() / 1000;
-        store.statuses().save("f.1.r.1", "time " + now + "\ncold_objects 2\ncold_since 500\ncold_until 900\n");
-        store.statuses().save("f.1.r.2", "time " + now + "\ncold_objects 1\ncold_since 400\ncold_until 800\n");
-        store.statuses().save("f.1.r.3", "time 100\ncold_objects 7\ncold_since 1\ncold_until 9000\n");
-        assertThat(ArchiveProgress.of(dir.toString()).cold()).isEqualTo(new ArchiveProgress.Cold(3, 400, 900));
+        store.statuses()
+                .save("f.1.r.1", report(now, false, false, new AgentStatus.Cold(2, 500, 900), AgentStatus.Duties.NONE));
+        store.statuses()
+                .save("f.1.r.2", report(now, false, false, new AgentStatus.Cold(1, 400, 800), AgentStatus.Duties.NONE));
+        store.statuses()
+                .save("f.1.r.3", report(100, false, false, new AgentStatus.Cold(7, 1, 9000), AgentStatus.Duties.NONE));
+        assertThat(ArchiveProgress.of(dir.toString()).reports().cold()).isEqualTo(new AgentStatus.Cold(3, 400, 900));
     }
 }

@@ -17,6 +17,7 @@ import org.scoutfs.archive.rules.ReviewPosition;
 import org.scoutfs.archive.rules.RuledVolume;
 import org.scoutfs.archive.rules.Rules;
 import org.scoutfs.archive.space.ReleasePolicy;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.ChangeIndex;
 import org.scoutfs.archive.volume.Volume;
@@ -141,11 +142,12 @@ class FiguresInAgentTest {
             v.create("/f", 100 * BLOCK);
             v.start(ReleasePolicy.NEVER);
             v.await("a status", () -> !store.statuses().list().isEmpty());
-            assertThat(ArchiveProgress.reportOfArchiver(store, v.now())).isNotEmpty();
+            assertThat(ArchiveProgress.archiverOf(store.statuses().reports(), v.now()))
+                    .isNotNull();
 
             v.await("a rate", () -> rates(store).archiving() > 0);
             assertThat(rates(store).archiving()).isBetween(100L * BLOCK / 70, 100L * BLOCK / 5);
-            v.await("no rate", () -> rates(store).equals(Rates.NONE));
+            v.await("no rate", () -> rates(store).equals(AgentStatus.Rates.NONE));
         });
     }
 
@@ -188,7 +190,11 @@ class FiguresInAgentTest {
         });
     }
 
-    private Rates rates(ArchiveStore store) throws IOException {
-        return Rates.of(List.of(ArchiveProgress.reportOfArchiver(store, v.now())), v.now());
+    private AgentStatus.Rates rates(ArchiveStore store) throws IOException {
+        return ArchiveProgress.of(store, v.clock())
+                .reports()
+                .current()
+                .getFirst()
+                .rates();
     }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.space.Releaser;
 import org.scoutfs.archive.store.ArchiveRecord;
@@ -62,12 +63,12 @@ class ArchiverTest {
         Archiver archiver = f.archiver();
         assertThat(archiver.pass(false)).isEqualTo(1);
         assertThat(f.isArchived(good)).isTrue();
-        assertThat(f.log.troubles().lines()).startsWith("archiving_problem ").contains("the data device fails");
+        assertThat(TestStatus.troubles(f.log)).startsWith("archiving_problem ").contains("the data device fails");
 
         f.volume.meanwhile = (_, _) -> {};
         f.clock.pass(60);
         assertThat(archiver.pass(false)).isZero();
-        assertThat(f.log.troubles().lines()).isEmpty();
+        assertThat(TestStatus.troubles(f.log)).isEmpty();
     }
 
     @Test

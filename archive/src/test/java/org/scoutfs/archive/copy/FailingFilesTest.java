@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -46,8 +47,9 @@ class FailingFilesTest {
 
         assertThat(archiver.pass(false)).isOne();
         assertThat(f.isArchived(later)).isTrue();
-        assertThat(f.log.troubles().lines())
-                .contains("archiving_files 1", "archiving_file_1 inode " + huge + ": the store ", "No space left");
+        assertThat(TestStatus.troubles(f.log))
+                .contains("archiving_problem inode " + huge + ": the store ", "No space left")
+                .hasLineCount(1);
         for (int minute = 0; minute < 60; minute++) {
             f.clock.pass(60);
             archiver.pass(false);
@@ -57,7 +59,7 @@ class FailingFilesTest {
         f.volume.unlink(huge);
         f.clock.pass(3600);
         assertThat(archiver.pass(false)).isZero();
-        assertThat(f.log.troubles().lines()).isEmpty();
+        assertThat(TestStatus.troubles(f.log)).isEmpty();
     }
 
     @Test
@@ -101,7 +103,8 @@ class FailingFilesTest {
         assertThat(archiver.pass(false)).isEqualTo(2);
         assertThat(f.volume.inode(online).record(second.recordName())).isNotNull();
         assertThat(bucket.ordered).hasSize(2);
-        assertThat(f.log.troubles().lines()).contains("cold_files 2").doesNotContain("problem");
+        assertThat(TestStatus.troubles(f.log)).isEmpty();
+        assertThat(f.log.troubles().coldFiles()).hasSize(2);
 
         bucket.cold = _ -> false;
         f.clock.pass(60);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.agent.ArchiveBacklog;
 import org.scoutfs.archive.agent.Explanation;
 import org.scoutfs.archive.agent.Obstacles;
@@ -208,7 +209,7 @@ class RulesInAgentTest {
             v.start(AT_ONCE);
             v.pause(60);
             assertThat(v.copies(file)).isEmpty();
-            assertThat(v.log.troubles().lines()).contains("rules cannot be read");
+            assertThat(TestStatus.troubles(v.log)).contains("rules cannot be read");
             v.setRules("[[rule]];release = false");
             v.awaitCopies(file, TAPE, DISK);
             v.stop();
@@ -227,7 +228,7 @@ class RulesInAgentTest {
             v.setRules("[[rule]];name = 'both';stores = ['tape', 'disk']");
             v.start(AT_ONCE, v.stores.subList(0, 1));
             v.pause(60);
-            assertThat(v.log.troubles().lines()).contains("the rule 'both' names a store");
+            assertThat(TestStatus.troubles(v.log)).contains("the rule 'both' names a store");
             assertThat(v.online(file)).isOne();
         });
     }

@@ -73,8 +73,9 @@ class MoverRatesTest {
             limit(site, Traffic.UNLIMITED);
             archiveBacklog(site);
             assertThat(world.batches.given).as("the backlog of before").anyMatch(ino -> ino <= site.all.get(329).ino);
-            assertThat(site.world.stores.getFirst().direct().statuses().list())
-                    .allMatch(status -> Long.parseLong(status.values().get("sent_bytes_per_second")) > 0);
+            assertThat(site.world.stores.getFirst().direct().statuses().reports())
+                    .isNotEmpty()
+                    .allMatch(status -> status.rates().sent() > 0);
             assertThat(world.events).containsKey(Event.BATCH_COPIED);
         }
     }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.upkeep.Verification;
@@ -56,6 +57,6 @@ class LostFilesTest {
         f.volume.inodes.remove(ino);
         f.clock.pass(10);
         requests.round();
-        assertThat(f.log.troubles().lines()).isEmpty();
+        assertThat(TestStatus.troubles(f.log)).isEmpty();
     }
 }

@@ -18,6 +18,7 @@ import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.volume.SpaceMarks;
@@ -102,7 +103,7 @@ class ProgramRecallsTest {
         f.stager().serve();
         assertThat(f.volume.failedBlocks).containsExactly(0L, (long) PART_BLOCKS);
         assertThat(f.lines.toString()).contains("2 waiting operations fail", "is missing");
-        assertThat(f.log.troubles().lines()).startsWith("lost_problem ").contains("is missing");
+        assertThat(TestStatus.troubles(f.log)).startsWith("lost_problem ").contains("is missing");
     }
 
     @Test
@@ -135,11 +136,13 @@ class ProgramRecallsTest {
         stager.serve();
         assertThat(f.volume.waiting).hasSize(1);
         assertThat(f.lines.toString()).contains("the volume has no space for it");
-        assertThat(f.log.troubles().lines()).startsWith("staging_problem ").contains("the volume has no space for it");
+        assertThat(TestStatus.troubles(f.log))
+                .startsWith("staging_problem ")
+                .contains("the volume has no space for it");
         f.volume.stageFails = null;
         f.clock.pass(5);
         stager.serve();
-        assertThat(f.log.troubles().lines()).isEmpty();
+        assertThat(TestStatus.troubles(f.log)).isEmpty();
         assertThat(f.volume.waiting).isEmpty();
     }
 

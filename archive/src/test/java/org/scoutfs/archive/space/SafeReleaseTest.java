@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.agent.ArchiveProgress;
@@ -143,7 +144,7 @@ class SafeReleaseTest {
         bucket.cold = _ -> cold;
 
         assertThat(release(ino)).isEqualTo(Releaser.Outcome.REFUSED);
-        assertThat(f.log.troubles().lines()).contains("releasing_problem inode " + ino + ": bytes ");
+        assertThat(TestStatus.troubles(f.log)).contains("releasing_problem inode " + ino + ": bytes ");
         assertThat(releaser(false).releaseNamed(ino).outcome()).isEqualTo(Releaser.Outcome.RELEASED);
     }
 

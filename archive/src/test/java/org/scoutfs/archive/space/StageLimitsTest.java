@@ -18,6 +18,7 @@ import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.TestContexts;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.TestUpkeep;
@@ -75,7 +76,7 @@ class StageLimitsTest {
         stager.serve();
         assertThat(f.volume.waiting).extracting(Waiting::ino).containsExactly(film);
         assertThat(f.volume.failedBlocks).isEmpty();
-        assertThat(f.log.troubles().lines()).contains("staging_problem inode " + film, "left to writers");
+        assertThat(TestStatus.troubles(f.log)).contains("staging_problem inode " + film, "left to writers");
 
         free(100L * PART);
         f.clock.pass(5);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.format.Timespec;
@@ -188,7 +189,7 @@ class PackedStoreTest {
     @Test
     void filesThatCameBackAreKnownToOtherAgents() throws IOException {
         store.uses().add(2000, 500);
-        store.statuses().save("one", "text");
+        store.statuses().save("one", TestStatus.report(1, false, false));
         ArchiveStore other = ArchiveStore.open(dir.resolve("store"), 2);
         assertThat(other.uses().last(2000)).isZero();
         other.uses().load();

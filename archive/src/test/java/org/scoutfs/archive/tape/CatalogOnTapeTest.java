@@ -86,7 +86,7 @@ class CatalogOnTapeTest {
 
             assertThat(motions(site)).as("%s", site.lines).isEqualTo(before);
             assertThat(Files.readString(site.places.getFirst().resolve("status").resolve(site.volume.ident())))
-                    .containsPattern("\ntape_catalog_time [1-9]");
+                    .containsPattern("\"onTapeSeconds\":[1-9]");
         });
     }
 

@@ -3,9 +3,9 @@ package org.scoutfs.archive.tape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.store.AgentStatuses;
+import org.scoutfs.archive.TestStatus;
+import org.scoutfs.archive.store.AgentStatus;
 
 class LibraryReportTest {
     @Test
@@ -20,15 +20,14 @@ class LibraryReportTest {
                 new LibraryReport.Counts(1, 0, odd, odd, odd, odd, 0, 1L << 50),
                 new LibraryReport.Queues(1, 2, 3, 4));
 
-        Map<String, String> status = new AgentStatuses.Status("agent", report.lines(), 0).values();
+        AgentStatus status = TestStatus.ofLibrary(1, report.json());
 
-        assertThat(status).hasSize(1);
         assertThat(LibraryReport.of(status)).isEqualTo(report);
     }
 
     @Test
     void aMissingOrDamagedReportIsUnknown() {
-        assertThat(LibraryReport.of(Map.of("time", "1"))).isNull();
-        assertThat(LibraryReport.of(Map.of(LibraryReport.PREFIX, "{"))).isNull();
+        assertThat(LibraryReport.of(TestStatus.report(1, true, false))).isNull();
+        assertThat(LibraryReport.of(TestStatus.ofLibrary(1, "{"))).isNull();
     }
 }

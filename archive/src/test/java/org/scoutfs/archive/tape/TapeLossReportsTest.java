@@ -17,6 +17,7 @@ import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.Explainer;
 import org.scoutfs.archive.agent.Explanation;
+import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.format.IndexMark;
@@ -56,8 +57,8 @@ class TapeLossReportsTest {
         return report != null && report.counts().lost().equals(List.of(barcode));
     }
 
-    private Map<String, String> status() throws Exception {
-        return jobs.store().statuses().list().getFirst().values();
+    private AgentStatus status() throws Exception {
+        return jobs.store().statuses().reports().getFirst();
     }
 
     @Test

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.TestContexts;
-import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.Explanation;
 import org.scoutfs.archive.agent.Obstacles;
 import org.scoutfs.archive.rules.FileStatus;
@@ -39,8 +38,7 @@ class TapeProgressTest {
 
     private @Nullable LibraryReport report() throws IOException {
 
-        return TapeProgress.of(ArchiveProgress.reportOfArchiver(
-                        store(), site.host.clock().wallTime().seconds()))
+        return TapeProgress.lastReported(store(), site.host.clock().wallTime().seconds())
                 .library();
     }
 
@@ -120,7 +118,7 @@ class TapeProgressTest {
             site.pause(150);
             Set<String> statuses = new HashSet<>();
             for (int second = 0; second < 200; second += 10) {
-                statuses.add(store().statuses().list().getFirst().text());
+                statuses.add(store().statuses().reports().getFirst().toString());
                 site.pause(10);
             }
             assertThat(statuses).hasSizeLessThanOrEqualTo(2);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.space.Releaser;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Volume;
@@ -282,7 +283,7 @@ class TapeStoreTest {
             Future<String> program = site.startReading(0, ino);
             site.pause(200);
             assertThat(program).isNotDone();
-            assertThat(site.log.troubles().lines()).contains("/f: it waits for the cartridge A0");
+            assertThat(TestStatus.troubles(site.log)).contains("/f: it waits for the cartridge A0");
 
             site.library.insert(site.cartridges.get("A0"));
             site.await("the read", program::isDone);

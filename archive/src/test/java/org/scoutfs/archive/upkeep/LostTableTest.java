@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -199,7 +200,7 @@ class LostTableTest {
             f.start();
 
             assertThatThrownBy(() -> v.read(file)).isInstanceOf(FsException.class);
-            assertThat(v.log.troubles().lines()).contains("/file", "'scoutfs archive verify --all --repair'");
+            assertThat(TestStatus.troubles(v.log)).contains("/file", "'scoutfs archive verify --all --repair'");
 
             v.pause(600);
             v.await("the repair", () -> v.log.troubles().of(ArchiveTrouble.LOST).isEmpty());

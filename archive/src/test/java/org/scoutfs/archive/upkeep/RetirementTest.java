@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.scoutfs.archive.AgentFixture;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.backend.DirectoryStorage;
 import org.scoutfs.archive.backend.ObjectStorage;
@@ -464,7 +465,7 @@ class RetirementTest {
             f.add(A, B);
             f.start();
             v.awaitCopies(v.create("/f", 100), A, B);
-            f.store(A).statuses().save("dead", "time " + (v.now() + 3600) + "\narchives true\n");
+            f.store(A).statuses().save("dead", TestStatus.report(v.now() + 3600, true, false));
 
             retire(A, B);
 

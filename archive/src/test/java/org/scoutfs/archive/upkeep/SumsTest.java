@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.scoutfs.archive.TestStatus;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -105,7 +106,7 @@ class SumsTest {
             assertThat(ArchiveRecord.copies(f.facts(ino))).isEmpty();
             assertThat(f.facts(ino).attribute(GivenSum.WRONG_MARK)).isEqualTo(sha256(contents));
             assertThat(f.lines.toString()).contains("/f0", sha256(contents), WRONG);
-            assertThat(f.log.troubles().lines()).contains("/f0", WRONG);
+            assertThat(TestStatus.troubles(f.log)).contains("/f0", WRONG);
             String interim = f.facts(ino).attribute(ArchiveRecord.interimName(f.packed));
             assertThat(interim).contains(sha256(contents));
 

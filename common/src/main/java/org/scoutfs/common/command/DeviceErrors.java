@@ -39,7 +39,7 @@ public final class DeviceErrors {
     private static String whatToDo(Errno errno) {
         return switch (errno) {
             case EBUSY ->
-                "it is mounted, or another program uses it: 'scoutfs mounts' shows the mounts of this host, unmount the"
+                "it is mounted, or another program uses it: 'scoutfs status' shows the mounts of this host, unmount the"
                         + " volume first";
             case EACCES, EPERM -> "run the command as root, or as a user who may read and write the device";
             case ENXIO, ENODEV -> "the device is not attached to this host";

@@ -32,7 +32,7 @@ final class MountAdvice {
      */
     static String ofOtherFileSystem(boolean terminal) {
         return terminal
-                ? "this path is on another file system: give one on a mounted ScoutFS volume; 'scoutfs mounts' shows"
+                ? "this path is on another file system: give one on a mounted ScoutFS volume; 'scoutfs status' shows"
                         + " where they are"
                 : "";
     }

@@ -39,7 +39,7 @@ public record MountedDevices(String fsid, Path metaDevice, Path dataDevice) {
             throw new FsException(
                     e.errno(),
                     "no ScoutFS volume is mounted at '" + NameText.of(directory)
-                            + "'; 'scoutfs mounts' shows where they are",
+                            + "'; 'scoutfs status' shows where they are",
                     e);
         }
         String fsid = "%016x".formatted(ids.fsid());

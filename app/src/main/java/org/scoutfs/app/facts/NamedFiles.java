@@ -1,41 +1,50 @@
-package org.scoutfs.app.archive;
+package org.scoutfs.app.facts;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.AgentTroubles;
+import org.scoutfs.archive.agent.StrandedFiles;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.QueueLength;
 import org.scoutfs.common.output.Amounts;
-import org.scoutfs.common.output.NamedValues;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.FsException;
 import org.scoutfs.fs.ArchiveContents.WaitingProgram;
 import org.scoutfs.fuse.caller.CallingProcess;
 import org.scoutfs.libc.Accounts;
-import org.scoutfs.libc.ShownText;
 import org.scoutfs.vfs.ArchiveFiles.Waiting;
 
 /**
- * The part of {@code archive status} that shows who waits for what.
+ * The files and users that a volume's archive is busy with. This names users' files, so only root's commands ask for
+ * it.
  *
- * @param waiting the number of blocks for which programs of this host wait
- * @param waiters a line for each of the programs that have waited longest
+ * @param waiters a line for each of the programs of this host that have waited longest
  * @param requests a line for each user with stage requests
+ * @param stranded the first files that only unused stores have
  */
-record RecallStatus(long waiting, List<String> waiters, List<String> requests) {
+public record NamedFiles(List<String> waiters, List<String> requests, List<String> stranded) {
     private static final int PAGE = 1000;
     private static final int MAX_WAITERS = 10;
-    private static final long MAX_COUNTED_FILES = 1_000_000;
+    private static final long MAX_COUNTED_FILES = 100_000;
 
-    static RecallStatus of(Volume volume) throws FsException {
-        long blocks = 0;
+    static NamedFiles of(Volume volume, @Nullable StrandedFiles stranded) throws FsException {
+        List<Long> inos = stranded == null ? List.of() : stranded.first();
+        return new NamedFiles(
+                waiters(volume),
+                requests(volume),
+                inos.stream().limit(AgentTroubles.MAX_NAMED).map(volume::name).toList());
+    }
+
+    private static List<String> waiters(Volume volume) throws FsException {
         List<WaitingProgram> programs = new ArrayList<>();
         List<Waiting> page = volume.waiting(0, 0, PAGE);
         for (;
                 !page.isEmpty();
                 page = volume.waiting(page.getLast().ino(), page.getLast().block(), PAGE)) {
-            blocks += page.size();
+
             List<Long> inos = page.stream()
                     .map(Waiting::ino)
                     .distinct()
@@ -46,20 +55,9 @@ record RecallStatus(long waiting, List<String> waiters, List<String> requests) {
             programs.subList(Math.min(programs.size(), MAX_WAITERS), programs.size())
                     .clear();
         }
-        List<String> waiters = programs.stream()
-                .map(program -> who(program) + ShownText.of(volume.name(program.ino())))
+        return programs.stream()
+                .map(program -> who(program) + volume.name(program.ino()))
                 .toList();
-        return new RecallStatus(blocks, waiters, requests(volume));
-    }
-
-    void addTo(NamedValues values) {
-        values.unsigned("waiting", waiting);
-        for (int i = 0; i < waiters.size(); i++) {
-            values.text("waiter_" + (i + 1), waiters.get(i));
-        }
-        for (int i = 0; i < requests.size(); i++) {
-            values.text("request_" + (i + 1), requests.get(i));
-        }
     }
 
     private static List<String> requests(Volume volume) throws FsException {
@@ -83,6 +81,6 @@ record RecallStatus(long waiting, List<String> waiters, List<String> requests) {
     }
 
     private static String user(int uid) {
-        return ShownText.of(Accounts.USERS.name(uid));
+        return Accounts.USERS.name(uid);
     }
 }

@@ -1,21 +1,17 @@
 package org.scoutfs.archive.agent;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.rules.ContentSums;
@@ -95,41 +91,21 @@ public record ArchiveBacklog(
         StorePosition position = History.position(volume, store);
         // This is asked first, because a review may make files due and end while they are listed.
         boolean unreviewed = awaitsReview(volume, store);
-        List<Long> inos = listed(volume, position, dueByRule(volume, store));
-        ArchiveBacklog all = withUnlisted(volume, store, stable, position, inos);
-        return new ArchiveBacklog(
-                all.fsid,
-                all.files,
-                all.bytes,
-                all.diskOnly,
-                all.oldestSeconds,
-                all.more || unreviewed && all.files == 0,
+        Set<Long> due = new LinkedHashSet<>(dueByRule(volume, store));
+        due.removeAll(position.again());
+        due.addAll(changed(volume, position));
+        List<Long> inos = List.copyOf(due);
+        Part all = Part.listed(volume, position, inos);
+        if (all.files <= MAX_SAMPLES && !all.more) {
+            // The index lists only a few files, so those not yet in it are counted too: one that is written
+            // continuously may have most of the bytes.
+            due.addAll(position.again());
+            all = all.plus(unlisted(volume, store, stable, all.files == 0 ? Set.of() : due));
+        }
+        return all.backlog(
+                volume,
+                unreviewed && all.files == 0,
                 lacksReleased(volume, store, List.copyOf(position.again())) || lacksReleased(volume, store, inos));
-    }
-
-    private static ArchiveBacklog withUnlisted(
-            Volume volume, ArchiveStore store, long stable, StorePosition position, List<Long> inos)
-            throws FsException, IOException {
-        ArchiveBacklog listed = of(volume, position, inos);
-        if (listed.files > MAX_SAMPLES || listed.more) {
-            return listed;
-        }
-        if (listed.files == 0) {
-            return unlisted(volume, store, stable, Set.of());
-        }
-        // The index lists only a few files, so those not yet in it are counted too: one that is written continuously
-        // may have most of the bytes.
-        Set<Long> counted = new HashSet<>(inos);
-        counted.addAll(position.again());
-        ArchiveBacklog rest = unlisted(volume, store, stable, counted);
-        return new ArchiveBacklog(
-                listed.fsid,
-                listed.files + rest.files,
-                listed.bytes + rest.bytes,
-                requireNonNull(listed.diskOnly).plus(requireNonNull(rest.diskOnly)),
-                listed.oldestSeconds,
-                rest.more,
-                false);
     }
 
     /**
@@ -186,34 +162,7 @@ public record ArchiveBacklog(
     }
 
     static ArchiveBacklog of(Volume volume, StorePosition position) throws FsException {
-        return of(volume, position, changed(volume, position));
-    }
-
-    private static List<Long> listed(Volume volume, StorePosition position, List<Long> due) throws FsException {
-        Set<Long> byRule = new LinkedHashSet<>(due);
-        byRule.removeAll(position.again());
-        return Stream.concat(byRule.stream(), changed(volume, position).stream().filter(ino -> !byRule.contains(ino)))
-                .toList();
-    }
-
-    private static ArchiveBacklog of(Volume volume, StorePosition position, List<Long> inos) throws FsException {
-        Part again = Part.of(volume, List.copyOf(position.again()));
-        Part changed = Part.of(volume, inos);
-        long files = again.files
-                + changed.files
-                + position.unarchivedFiles()
-                - position.again().size();
-        return new ArchiveBacklog(
-                volume.fsid(),
-                files,
-                again.bytes + changed.bytes,
-                again.diskOnly.plus(changed.diskOnly),
-                again.files == 0 || changed.files == 0
-                        ? again.oldest + changed.oldest
-                        : Math.min(again.oldest, changed.oldest),
-                inos.size() >= MAX_FILES
-                        || files == 0 && Math.max(inos.size(), position.again().size()) > MAX_SAMPLES,
-                false);
+        return Part.listed(volume, position, changed(volume, position)).backlog(volume, false, false);
     }
 
     private static List<Long> changed(Volume volume, StorePosition position) throws FsException {
@@ -229,7 +178,7 @@ public record ArchiveBacklog(
      * Counts the unarchived files whose committed changes are not yet in the index of changed files. That index ends
      * before the oldest open transaction of any mount.
      */
-    private static ArchiveBacklog unlisted(Volume volume, ArchiveStore store, long stableSeq, Set<Long> counted)
+    private static Part unlisted(Volume volume, ArchiveStore store, long stableSeq, Set<Long> counted)
             throws FsException, IOException {
         Map<Long, InodeItem> found = new HashMap<>();
         try (CommittedChanges changes = volume.changes()) {
@@ -254,8 +203,7 @@ public record ArchiveBacklog(
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while the last changes were read");
         }
-        return new ArchiveBacklog(
-                volume.fsid(),
+        return new Part(
                 found.size(),
                 found.values().stream().mapToLong(InodeItem::size).sum(),
                 Part.of(volume, List.copyOf(found.keySet())).diskOnly,
@@ -263,15 +211,35 @@ public record ArchiveBacklog(
                         .mapToLong(item -> item.ctime().seconds())
                         .min()
                         .orElse(0),
-                found.size() >= MAX_FILES,
-                false);
+                found.size() >= MAX_FILES);
     }
 
-    private record Part(long files, long bytes, DiskOnly diskOnly, long oldest) {
+    /** The totals of some of the files, with the meanings that they have in the backlog. */
+    private record Part(long files, long bytes, DiskOnly diskOnly, long oldest, boolean more) {
+        /** Returns the totals of some changed files, and of those that the agent has to try again. */
+        static Part listed(Volume volume, StorePosition position, List<Long> inos) throws FsException {
+            Part all = of(volume, List.copyOf(position.again())).plus(of(volume, inos));
+            long files =
+                    all.files + position.unarchivedFiles() - position.again().size();
+            boolean more = inos.size() >= MAX_FILES
+                    || files == 0 && Math.max(inos.size(), position.again().size()) > MAX_SAMPLES;
+            return new Part(files, all.bytes, all.diskOnly, all.oldest, more);
+        }
+
+        Part plus(Part other) {
+            long first = oldest == 0 || other.oldest == 0 ? oldest + other.oldest : Math.min(oldest, other.oldest);
+            return new Part(
+                    files + other.files, bytes + other.bytes, diskOnly.plus(other.diskOnly), first, more || other.more);
+        }
+
+        ArchiveBacklog backlog(Volume volume, boolean unreviewed, boolean lacksReleased) {
+            return new ArchiveBacklog(volume.fsid(), files, bytes, diskOnly, oldest, more || unreviewed, lacksReleased);
+        }
+
         /** Estimates the totals for a list of files from a sample. */
         static Part of(Volume volume, List<Long> inos) throws FsException {
             if (inos.isEmpty()) {
-                return new Part(0, 0, DiskOnly.NONE, 0);
+                return new Part(0, 0, DiskOnly.NONE, 0, false);
             }
             List<Long> sample = sample(inos);
             ArchiveSettings settings = ArchiveSettings.read(volume);
@@ -298,7 +266,8 @@ public record ArchiveBacklog(
                     Math.round(files * share),
                     Math.round(bytes * share),
                     new DiskOnly(diskOnly),
-                    files == 0 ? 0 : oldest);
+                    files == 0 ? 0 : oldest,
+                    false);
         }
 
         /** Whether the total of the files that a rule keeps out of all stores has this one. */

@@ -25,7 +25,7 @@ public record LogRow(Moment moment) implements Row {
     public String text() {
         String what = switch (moment.change()) {
             case THERE -> (file().attributes() + "  " + file().contents()).stripTrailing();
-            case RENAMED -> "renamed" + (moment.name() == null ? "" : " to " + NameText.decode(moment.name()));
+            case RENAMED -> "renamed" + (moment.name().length == 0 ? "" : " to " + NameText.decode(moment.name()));
             case REMOVED -> "removed";
         };
         return time(moment.state().unixSeconds()) + "  " + ShownText.of(what) + "\n";
@@ -38,7 +38,7 @@ public record LogRow(Moment moment) implements Row {
         to.unsigned("ino", moment.ino());
         if (moment.change() == Change.THERE) {
             file().fields(to);
-        } else if (moment.name() != null) {
+        } else if (moment.name().length > 0) {
             to.text("new_name", NameText.decode(moment.name()));
         }
     }

@@ -32,9 +32,11 @@ import picocli.CommandLine.ITypeConverter;
  * </ul>
  */
 public final class Moment implements ITypeConverter<Moment.At> {
-    /** The help text for the option {@code --at}. */
-    static final String AT = "Use the last state of the catalog up to this time, such as 2026-03-01 18:30, or 3h for"
-            + " three hours ago. A date alone means the end of that day. Default: the latest state.";
+    /** The help text for an option that selects a state. */
+    static final String UP_TO = "Use the last state of the catalog up to this time, such as 2026-03-01 18:30, or 3h for"
+            + " three hours ago. A date alone means the end of that day.";
+
+    static final String AT = UP_TO + " Default: the latest state.";
 
     /** Matches a time span, but not a date such as {@code 1 Mar 2026} and not a bare number. */
     private static final Pattern SPAN = Pattern.compile("(?i)(\\d+ ?[a-z][a-z\\d ,]*?(?<=[a-z]))(?: ago)?");

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.scoutfs.archive.past.EarlierFile;
+import org.scoutfs.archive.past.ListedFile;
+import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.ProcessFiles;
@@ -28,19 +29,12 @@ record OwnIds(int uid, int gid, boolean mapped) {
         }
     }
 
-    int uid(InodeItem file) {
-        return file.uid() == EarlierFile.ANY_ID ? uid : file.uid();
-    }
-
-    /**
-     * Returns the group for a restored file. {@link EarlierFile#ANY_ID} means that the new file keeps the group it was
-     * created with.
-     */
-    int gid(InodeItem file) {
-        return mapped || file.gid() == EarlierFile.ANY_ID && uid == 0 ? gid : file.gid();
-    }
-
-    int mode(InodeItem file) {
-        return mapped ? file.mode() & ~Modes.S_ISGID : file.mode();
+    /** Returns an inode with these ids. A group of {@link ListedFile#ANY_ID} stays that of the new file. */
+    CatalogInode applyTo(CatalogInode inode) {
+        InodeItem item = inode.item().copy();
+        item.setUid(item.uid() == ListedFile.ANY_ID ? uid : item.uid());
+        item.setGid(mapped || item.gid() == ListedFile.ANY_ID && uid == 0 ? gid : item.gid());
+        item.setMode(mapped ? item.mode() & ~Modes.S_ISGID : item.mode());
+        return inode.withItem(item);
     }
 }

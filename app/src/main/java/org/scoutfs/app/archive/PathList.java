@@ -14,7 +14,8 @@ final class PathList {
             arity = "1..*",
             paramLabel = "PATH",
             description =
-                    "Name a file or directory on a mount, or - to read paths from standard input, one per" + " line.")
+                    "Name a file or directory, which need not exist any more, or - to read paths from standard input,"
+                            + " one per line.")
     private List<String> paths = List.of();
 
     @Option(
@@ -27,8 +28,8 @@ final class PathList {
         PathInput.forEach(paths, nul, System.in, visitor);
     }
 
-    /** Returns the arguments as they were typed. */
-    List<String> arguments() {
-        return paths;
+    /** Returns whether the command has one path, and not a list. */
+    boolean isSingle() {
+        return paths.size() == 1 && !paths.getFirst().equals("-");
     }
 }

@@ -1,7 +1,9 @@
 package org.scoutfs.app.archive;
 
 import java.util.Locale;
+import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.catalog.PathHistory.Stored;
+import org.scoutfs.archive.past.ListedFile;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.format.DirentType;
 import org.scoutfs.format.InodeItem;
@@ -49,10 +51,15 @@ record ShownInode(InodeItem item, Stored stored) {
         return "%s %5s %5s %12s  %s"
                 .formatted(
                         mode(item.mode()),
-                        Integer.toUnsignedString(item.uid()),
-                        Integer.toUnsignedString(item.gid()),
+                        id(item.uid()),
+                        id(item.gid()),
                         Long.toUnsignedString(item.size()),
-                        LogRow.time(item.mtime().seconds()));
+                        LocalTimes.text(item.mtime().seconds()));
+    }
+
+    /** The agent does not tell a user the owners and groups that they cannot give a restored file. */
+    private static String id(int id) {
+        return id == ListedFile.ANY_ID ? "-" : Integer.toUnsignedString(id);
     }
 
     /** Returns the column that says whether the contents are archived; empty for anything but a regular file. */

@@ -8,37 +8,30 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.app.bulk.RestoreMode;
 import org.scoutfs.app.bulk.RestoringCommand;
+import org.scoutfs.app.bulk.UnfinishedMark;
+import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.past.DeletedFile;
 import org.scoutfs.archive.past.EarlierFile;
-import org.scoutfs.archive.past.HistoryQuestions;
-import org.scoutfs.archive.past.HistoryQuestions.Found;
-import org.scoutfs.archive.volume.AgentQuestions;
-import org.scoutfs.bulk.Xattr;
-import org.scoutfs.common.command.Failures;
-import org.scoutfs.common.ioctl.FileCalls;
-import org.scoutfs.common.ioctl.IoctlFile;
-import org.scoutfs.common.output.NamedValues;
+import org.scoutfs.archive.past.Past;
+import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
-import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
-import org.scoutfs.libc.OpenFlags;
-import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code scoutfs archive undelete}: restores the caller's own files through the agent. */
+/** {@code scoutfs archive undelete}: restores files and trees where they are missing. */
 @Command(
         name = "undelete",
         exitCodeList = {
@@ -48,27 +41,22 @@ import picocli.CommandLine.Option;
             "143:SIGTERM has stopped the command. Repeat it to resume."
         },
         description = {
-            "Restore your own files and directories from the archive, as they were last archived.",
-            "It needs neither root nor access to the store, but an archive agent must run on this"
-                    + " host. It never replaces an existing file."
+            "Restore files and directories from the archive, as they were last archived. It never replaces an existing"
+                    + " file.",
+            PastPaths.HELP
         },
         footer = {
             "",
             "A directory is restored with the entries that it had last. For files that were removed"
-                    + " from it earlier, use --at; 'scoutfs archive deleted' shows the times. Device files and"
-                    + " the files of other users are left out.",
+                    + " from it earlier, use --at; 'scoutfs archive ls --deleted' shows the times. Only root gets"
+                    + " device files and the files of other users.",
             "",
             "Examples:",
             "  scoutfs archive undelete report.txt",
-            "  scoutfs archive undelete --at yesterday --into /tmp projects/thesis"
+            "  scoutfs archive undelete --at yesterday --into /tmp projects/thesis",
+            "  scoutfs archive undelete --store /mnt/cold /projects/report --into /tmp"
         })
 final class UndeleteCommand extends RestoringCommand {
-    /**
-     * The attribute on a directory whose undelete is incomplete. It holds the time of the state that is being restored.
-     * Without it, a repeated run would pick the latest state, which soon has the partly restored directory.
-     */
-    static final String UNFINISHED = "user.scoutfs.undelete";
-
     /** The maximum number of cold files that are postponed. Further ones are waited for one at a time. */
     private static final int MAX_COLD_FILES = 100_000;
 
@@ -83,7 +71,11 @@ final class UndeleteCommand extends RestoringCommand {
     private static final Comparator<CatalogState> BY_TIME =
             Comparator.comparingLong(CatalogState::unixSeconds).thenComparingInt(CatalogState::number);
 
-    private static final int OWNER_READ_WRITE = 0600;
+    @Mixin
+    private ArchiveTarget target = new ArchiveTarget();
+
+    @Mixin
+    private RestoreSources sources = new RestoreSources();
 
     @Mixin
     private PathList paths = new PathList();
@@ -114,12 +106,11 @@ final class UndeleteCommand extends RestoringCommand {
         if (into != null && (into.isEmpty() || !Files.isDirectory(NameText.path(into)))) {
             throw new FsException(Errno.ENOTDIR, "--into needs a directory, and '" + into + "' is not one");
         }
-        long latest = at == null ? Long.MAX_VALUE : at.unixSeconds();
-        try (Host host = Host.system()) {
-            AgentQuestions questions = new AgentQuestions(host.clock()).expectingAgent();
-            paths.forEach(path -> undelete(path, latest, true, questions, host.clock()));
+        Long latest = Moment.seconds(at);
+        try (PastPaths pasts = new PastPaths(commandLine(), target, sources)) {
+            paths.forEach(path -> undelete(pasts, path, latest, !paths.isSingle() && !isDryRun()));
             for (int i = 0; i < cold.size() && !isStopped(); i++) {
-                undelete(cold.get(i), latest, false, questions, host.clock());
+                undelete(pasts, cold.get(i), latest, false);
             }
         }
     }
@@ -129,104 +120,72 @@ final class UndeleteCommand extends RestoringCommand {
      *
      * @return whether to continue with the next path
      */
-    private boolean undelete(String given, long latest, boolean mayDefer, AgentQuestions questions, HostClock clock)
+    private boolean undelete(PastPaths pasts, String given, @Nullable Long latest, boolean mayDefer)
             throws FsException {
         try {
-            UserPath path = UserPath.of(given);
-            Path name = path.path().getFileName();
-            if (name == null) {
-                throw new FsException(
-                        Errno.EINVAL, "the root directory cannot be undeleted: name the files or directories in it");
-            }
-            Path target = into == null ? path.path() : NameText.path(into).resolve(name);
-            long time = at == null ? unfinishedStateTime(target) : latest;
-            FsException[] missing = {null};
-            boolean known = path.ask(questions, (agent, names) -> {
-                Found found;
-                try {
-                    found = agent.find(names, time);
-                } catch (FsException e) {
-                    if (e.errno() != Errno.ENOENT && e.errno() != Errno.ENODATA) {
-                        throw e;
-                    }
-                    missing[0] = missing[0] == null || e.errno() == Errno.ENODATA ? e : missing[0];
-                    return false;
-                }
-                if (mayDefer && cold.size() < MAX_COLD_FILES && isCold(agent, found, target)) {
+            UserPath path = pasts.resolve(given, false);
+            Path target = path.target(into);
+            path.find(latest == null ? UnfinishedMark.read(target) : latest, Past.Purpose.UNDELETE, found -> {
+                boolean existed = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+                if (mayDefer
+                        && !existed
+                        && cold.size() < MAX_COLD_FILES
+                        && isCold(found.way().getLast())) {
                     cold.add(given);
                 } else {
-                    restore(agent, found, path, target, questions, clock);
+                    restore(path, found, existed, pasts.clock());
                 }
-                return true;
             });
-            if (!known) {
-                FsException why = Objects.requireNonNull(missing[0]);
-                throw new FsException(why.errno(), path.withEarlierHistory(Reason.of(why), questions));
+        } catch (FsException | IOException e) {
+            Errno errno = UserPath.failure(given, e).errno();
+            if (errno == Errno.ENXIO) {
+                throw new FsException(errno, Reason.of(e));
             }
-        } catch (FsException e) {
-            if (e.errno() == Errno.ENXIO) {
-                throw e;
+            failed(given, errno, Reason.of(e).equals(errno.text()) ? "" : Reason.of(e));
+            if (!Advice.of(e).isEmpty()) {
+                remark(Advice.of(e));
             }
-            // ENOTTY becomes EOPNOTSUPP, because the message for ENOTTY advises using cp, which does not help here.
-            Errno errno = e.errno() == Errno.ENOTTY ? Errno.EOPNOTSUPP : e.errno();
-            failed(given, errno, Reason.of(e).equals(e.errno().text()) ? "" : Reason.of(e));
-        } catch (IOException e) {
-            failed(given, Failures.errno(e), Reason.of(e));
         }
         return !isStopped();
     }
 
-    /**
-     * Returns whether the path is a single file whose contents are in cold storage. If so, their restore has been
-     * ordered.
-     */
-    private static boolean isCold(HistoryQuestions agent, Found found, Path target) throws FsException, IOException {
-        EarlierFile file = found.way().getLast();
-        InodeItem item = file.inode().item();
-        if (!Modes.isRegular(item.mode()) || item.size() == 0 || Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+    /** Returns whether the contents of a file are in cold storage. If so, their restore has been ordered. */
+    private static boolean isCold(EarlierFile file) throws FsException, IOException {
+        InodeItem item = file.listed().inode().item();
+        if (!Modes.isRegular(item.mode()) || item.size() == 0) {
             return false;
         }
-        try {
-            agent.read(
-                    found.state(), found.way().stream().map(EarlierFile::step).toList(), 0);
+        try (EarlierFile.Bytes contents = file.version().contents().open()) {
+            contents.nextData(0);
             return false;
         } catch (ColdObjectException e) {
             return true;
         }
     }
 
-    private void restore(
-            HistoryQuestions agent, Found found, UserPath path, Path target, AgentQuestions questions, HostClock clock)
-            throws FsException {
-        long seconds = found.state().unixSeconds();
-        show(NamedValues.shownAs(ShownText.of("'" + path + "' as of " + LogRow.time(seconds)) + "\n")
-                .text("path", path.toString())
-                .signed("time", seconds));
+    private void restore(UserPath path, Past.Found found, boolean existed, HostClock clock)
+            throws FsException, IOException {
+        showState(path.given(), found.state());
+        Path target = path.target(into);
         boolean directory =
-                Modes.isDirectory(found.way().getLast().inode().item().mode());
-        boolean existed = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+                Modes.isDirectory(found.way().getLast().listed().inode().item().mode());
         if (!directory && at == null && existed) {
             remark("'" + target
                     + "' exists; for an earlier version see 'scoutfs archive log', and use --at with --into");
         }
-        List<Xattr> mark = directory
-                ? List.of(new Xattr(NameText.encode(UNFINISHED), NameText.encode(Long.toString(seconds))))
-                : List.of();
-        int names = into == null ? path.namesBelowExisting() : 1;
-        EarlierFile top = found.way().get(found.way().size() - names);
-        Path name = path.path().getName(path.path().getNameCount() - names);
+        long mark = directory ? found.state().unixSeconds() : 0;
         restore(
-                new AskedFiles(agent, found, mark),
-                top.ino(),
-                into == null ? NameText.of(path.existing()) : into,
-                NameText.encode(NameText.of(name)),
-                false,
+                path.destination(found, into),
+                new RestoreMode(false, path.isReadDirectly(), isDryRun(), null, mark),
                 clock);
-        if (directory && !isStopped() && !hasFailed(Errno.EDQUOT) && !hasFailed(Errno.EIO)) {
-            finish(target, !existed);
+        if (!directory || isStopped() || isDryRun()) {
+            return;
         }
-        if (directory && at == null && !isStopped()) {
-            reportEarlierFiles(path, found.state(), questions);
+        if (!hasFailed(Errno.EDQUOT) && !hasFailed(Errno.EIO)) {
+            UnfinishedMark.remove(target, !existed);
+        }
+        if (at == null && path.existing() != null) {
+            reportEarlierFiles(path, found.state());
         }
     }
 
@@ -235,11 +194,11 @@ final class UndeleteCommand extends RestoringCommand {
      * {@code rm -r} that took several states, the directory's last state lacks them. It is a failure if they went
      * shortly before that state, because the user then gets only a part of what was removed.
      */
-    private void reportEarlierFiles(UserPath path, CatalogState restored, AgentQuestions questions) {
+    private void reportEarlierFiles(UserPath path, CatalogState restored) {
         LongSummaryStatistics times = new LongSummaryStatistics();
         LongSummaryStatistics numbers = new LongSummaryStatistics();
         try {
-            path.findDeleted(questions, files -> {
+            path.findDeleted(files -> {
                 for (DeletedFile file : files) {
                     if (BY_TIME.compare(file.state(), restored) < 0) {
                         times.accept(file.state().unixSeconds());
@@ -249,20 +208,20 @@ final class UndeleteCommand extends RestoringCommand {
                 return !isStopped();
             });
         } catch (FsException | IOException e) {
-            remark("for files that were removed from '" + path + "' earlier, use --at; 'scoutfs archive log' shows when"
-                    + " it has changed");
+            remark("for files that were removed from '" + path.given()
+                    + "' earlier, use --at; 'scoutfs archive log' shows when" + " it has changed");
             return;
         }
         if (times.getCount() > 0 && !isStopped()) {
-            remark(Counted.of(times.getCount(), "name was", "names were") + " removed from '" + path
-                    + "' earlier, and did not come back; 'scoutfs archive deleted' lists them with their times. For the"
-                    + " last ones, repeat this command with --at '" + LogRow.time(times.getMax()) + "'");
+            remark(Counted.of(times.getCount(), "name was", "names were") + " removed from '" + path.given()
+                    + "' earlier, and did not come back; 'scoutfs archive ls --deleted' lists them with their times."
+                    + " For the last ones, repeat this command with --at '" + LocalTimes.text(times.getMax()) + "'");
             if (Math.abs(restored.number() - numbers.getMax()) <= CLOSE_STATES
                     || restored.unixSeconds() - times.getMax() <= CLOSE_SECONDS) {
-                failed(path.toString(), Errno.ENODATA, "only a part of the directory is back");
+                failed(path.given(), Errno.ENODATA, "only a part of the directory is back");
             }
         }
-        String earlier = path.earlierHistory(questions);
+        String earlier = path.hiddenPast();
         if (!earlier.isEmpty()) {
             remark(earlier);
         }
@@ -271,64 +230,5 @@ final class UndeleteCommand extends RestoringCommand {
     private void remark(String text) {
         out().flush();
         err().println("undelete: " + text);
-    }
-
-    private static IoctlFile open(Path directory) throws FsException {
-        return IoctlFile.open(
-                NameText.of(directory), OpenFlags.O_RDONLY | OpenFlags.O_DIRECTORY | OpenFlags.O_NOFOLLOW);
-    }
-
-    /**
-     * Returns the time of the state from which an earlier run began to fill a directory; {@link Long#MAX_VALUE} if
-     * there is none.
-     */
-    private static long unfinishedStateTime(Path target) {
-        try (IoctlFile directory = open(target)) {
-            String seconds = FileCalls.getXattr(directory, UNFINISHED);
-            return seconds != null && seconds.matches("\\d{1,12}") ? Long.parseLong(seconds) : Long.MAX_VALUE;
-        } catch (FsException e) {
-            return Long.MAX_VALUE;
-        }
-    }
-
-    /**
-     * Removes the attribute {@link #UNFINISHED} from a directory that is complete.
-     *
-     * @param made whether this run has created the directory
-     */
-    private static void finish(Path target, boolean made) {
-        try {
-            if ((made || unfinishedStateTime(target) != Long.MAX_VALUE) && !removeUnfinishedAttribute(target)) {
-                // Even the owner needs read and write permission to remove the attribute.
-                int mode = (Integer) Files.getAttribute(target, "unix:mode") & Modes.PERMISSIONS;
-                Files.setAttribute(target, "unix:mode", mode | OWNER_READ_WRITE);
-                try {
-                    removeUnfinishedAttribute(target);
-                } finally {
-                    Files.setAttribute(target, "unix:mode", mode);
-                }
-            }
-        } catch (FsException | IOException e) {
-            // The failure is ignored: the directory could not be created, or belongs to another user. If the attribute
-            // stays, a later run needs --at to get a later state.
-        }
-    }
-
-    /** Removes the attribute {@link #UNFINISHED}. Returns false if the directory's mode forbids that. */
-    private static boolean removeUnfinishedAttribute(Path target) throws FsException {
-        try (IoctlFile directory = open(target)) {
-            FileCalls.removeXattr(directory, UNFINISHED);
-            return true;
-        } catch (FsException e) {
-            if (e.errno() != Errno.EACCES) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    @Override
-    protected String adviceOnKept() {
-        return "rename what is in the way, or use --into";
     }
 }

@@ -17,7 +17,7 @@ final class KeptXattrs {
     static boolean isKept(byte[] bytes) {
         String name = new String(bytes, StandardCharsets.ISO_8859_1);
         if (name.startsWith("user.") || name.startsWith("system.posix_acl_")) {
-            return true;
+            return !name.equals(UnfinishedMark.NAME);
         }
         return ROOT
                 && (name.startsWith("trusted.") || name.startsWith("scoutfs.") || name.equals("security.capability"));

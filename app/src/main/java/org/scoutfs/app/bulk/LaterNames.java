@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.SortedLines;
+import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.common.command.Advice;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -54,23 +56,19 @@ final class LaterNames implements AutoCloseable {
         }
     }
 
-    /**
-     * Throws if the directory for later names is one that the state has too: they would mix with restored names.
-     *
-     * @param name under which the inode is restored; empty if the top gets its entries
-     */
-    void requireNewDirectory(EarlierFiles files, byte[] name, long ino) throws FsException, IOException {
+    /** Throws if the directory for later names is one that the state has too: they would mix with restored names. */
+    void requireNewDirectory(Destination to) throws FsException, IOException {
         String path = mode.aside();
         if (path == null) {
             return;
         }
-        Path tree = NameText.path(into).toRealPath().resolve(NameText.path(NameText.decode(name)));
+        Path tree = NameText.path(into).toRealPath().resolve(NameText.path(NameText.decode(to.name())));
         Path real = NameText.path(path).toRealPath();
-        long at = real.startsWith(tree) ? ino : 0;
-        for (int i = tree.getNameCount(); at != 0 && i < real.getNameCount(); i++) {
-            at = child(files, at, NameText.encode(NameText.of(real.getName(i))));
+        EarlierFile at = real.startsWith(tree) ? to.way().getFirst() : null;
+        for (int i = tree.getNameCount(); at != null && i < real.getNameCount(); i++) {
+            at = child(at, NameText.encode(NameText.of(real.getName(i))));
         }
-        if (at != 0) {
+        if (at != null) {
             throw new FsException(
                     Errno.EINVAL,
                     "later names cannot be moved into '" + path + "', which is restored too",
@@ -78,15 +76,15 @@ final class LaterNames implements AutoCloseable {
         }
     }
 
-    /** Returns the inode of a name in a directory of the state; 0 if there is none. */
-    private static long child(EarlierFiles files, long directory, byte[] name) throws FsException, IOException {
-        try (EarlierFiles.Names names = files.names(directory, (_, _) -> false)) {
-            for (EarlierFiles.Name each = names.next(); each != null; each = names.next()) {
+    /** Returns the file with a name in a directory of the state; null if there is none. */
+    private static @Nullable EarlierFile child(EarlierFile directory, byte[] name) throws FsException, IOException {
+        try (EarlierFile.Names names = directory.names()) {
+            for (EarlierFile each = names.next(); each != null; each = names.next()) {
                 if (Arrays.equals(each.name(), name)) {
-                    return each.ino();
+                    return each;
                 }
             }
-            return 0;
+            return null;
         }
     }
 
@@ -99,7 +97,7 @@ final class LaterNames implements AutoCloseable {
      *
      * @param path of the directory from the top: empty, or with a slash at its end
      */
-    void find(int pinned, String path, EarlierFiles files, long ino) throws FsException, IOException {
+    void find(int pinned, String path, EarlierFile directory) throws FsException, IOException {
         if (aside >= 0 && wayAside.getFirst().isSame(calls.stat(pinned))) {
             return;
         }
@@ -107,8 +105,8 @@ final class LaterNames implements AutoCloseable {
         try (SortedLines known = new SortedLines(MEMORY_BYTES)) {
             known.add(line(DOT));
             known.add(line(DOTS));
-            try (EarlierFiles.Names names = files.names(ino, (_, _) -> false)) {
-                for (EarlierFiles.Name each = names.next(); each != null; each = names.next()) {
+            try (EarlierFile.Names names = directory.names()) {
+                for (EarlierFile each = names.next(); each != null; each = names.next()) {
                     known.add(line(each.name()));
                 }
             }

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -45,7 +46,7 @@ final class PendingFile implements AutoCloseable {
      * @param buffer native memory
      * @param durable whether the contents are synced
      */
-    void write(@Nullable Contents contents, long size, MemorySegment buffer, boolean durable)
+    void write(EarlierFile.@Nullable Bytes contents, long size, MemorySegment buffer, boolean durable)
             throws FsException, IOException {
         int fd = create();
         try {
@@ -76,7 +77,7 @@ final class PendingFile implements AutoCloseable {
     }
 
     /** @return where the last write has ended */
-    private static long copy(Contents contents, long size, MemorySegment buffer, int fd)
+    private static long copy(EarlierFile.Bytes contents, long size, MemorySegment buffer, int fd)
             throws FsException, IOException {
         long end = 0;
         for (long at = contents.nextData(0); at < size; at = contents.nextData(end)) {

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.ContentsSum;
@@ -17,14 +18,15 @@ import org.scoutfs.libc.NameText;
  * Compares a file of today with an archived one of the same size. It stages nothing, and reads a store only for a copy
  * without a SHA-256. Not thread-safe.
  */
-record PresentContents(Calls calls, EarlierFiles files, MemorySegment buffer) {
+record PresentContents(Calls calls, MemorySegment buffer) {
     /**
      * Returns whether a file is known to have the archived bytes.
      *
      * @param pinned the file of today
-     * @param archived the records of the archived contents; at least one
+     * @param version has at least one record
      */
-    boolean areEqual(int pinned, long ino, List<ArchiveRecord> archived) throws FsException, IOException {
+    boolean areEqual(int pinned, EarlierFile.Version version) throws FsException, IOException {
+        List<ArchiveRecord> archived = version.records();
         String sum = archived.stream()
                 .map(ArchiveRecord::sha256)
                 .max(Comparator.comparingInt(String::length))
@@ -38,7 +40,9 @@ record PresentContents(Calls calls, EarlierFiles files, MemorySegment buffer) {
                                 || archived.stream()
                                         .anyMatch(old -> old.object().equals(copy.object())));
             }
-            return sum.isEmpty() ? hasBytes(fd, ino, there.size()) : sumOf(fd).equals(sum);
+            return sum.isEmpty()
+                    ? hasBytes(fd, version, there.size())
+                    : sumOf(fd).equals(sum);
         } finally {
             Calls.close(fd);
         }
@@ -72,9 +76,9 @@ record PresentContents(Calls calls, EarlierFiles files, MemorySegment buffer) {
         return sum.text();
     }
 
-    private boolean hasBytes(int fd, long ino, long size) throws FsException, IOException {
+    private boolean hasBytes(int fd, EarlierFile.Version version, long size) throws FsException, IOException {
         long half = buffer.byteSize() / 2;
-        try (EarlierFiles.Bytes archived = files.open(ino)) {
+        try (EarlierFile.Bytes archived = version.contents().open()) {
             for (long at = 0;
                     at < size;
                     at = at < size ? Math.min(archived.nextData(at), Calls.nextData(fd, at)) : size) {

@@ -3,6 +3,8 @@ package org.scoutfs.app.bulk;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,13 +13,17 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.FuseAccess;
 import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.past.EarlierFile;
+import org.scoutfs.archive.past.EarlierFile.Version;
 import org.scoutfs.archive.past.Outcome;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.bulk.FileStat;
+import org.scoutfs.bulk.Xattr;
 import org.scoutfs.common.system.DepthFirstWalk;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.format.InodeItem;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.libc.NameText;
@@ -61,7 +67,7 @@ final class RestoredTree implements AutoCloseable {
     private final Calls calls;
     private final LocalAttributes attributes;
     private final HardLinks links = new HardLinks();
-    private final EarlierFiles files;
+    private final Destination to;
     private final String into;
     private final RestoreMode mode;
     private final PresentContents present;
@@ -82,20 +88,19 @@ final class RestoredTree implements AutoCloseable {
     private record CutLink(String path, int names) {}
 
     RestoredTree(
-            EarlierFiles files,
-            String into,
+            Destination to,
             RestoreMode mode,
             BatchReport made,
             Report report,
             BiConsumer<NameNote, String> notes,
             ColdFiles cold)
             throws FsException {
-        this.files = files;
-        this.into = into;
+        this.to = to;
+        this.into = to.into();
         this.mode = mode;
         this.calls = mode.dryRun() ? new Calls() : Calls.forChanges();
         this.attributes = new LocalAttributes(calls);
-        this.present = new PresentContents(calls, files, buffer);
+        this.present = new PresentContents(calls, buffer);
         this.made = made;
         this.report = report;
         this.notes = notes;
@@ -115,20 +120,19 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    /** Restores an inode, and all that is in it, under this name. Without a name, only what is in it. */
-    void restore(byte[] name, long ino) throws FsException {
+    void restore() throws FsException {
         try {
-            later.requireNewDirectory(files, name, ino);
+            later.requireNewDirectory(to);
         } catch (IOException e) {
             throw new FsException(Errno.EIO, "cannot check the directory of --move-later: " + Reason.of(e), e);
         }
         Directory dir = new Directory(
                 top, "", attributes.handsOnAcl(top), calls.stat(top).stat().ino(), null);
         try (DepthFirstWalk walk = new DepthFirstWalk()) {
-            if (name.length == 0) {
-                walk.enter(new Filling(walk, dir, ino, true, null));
+            if (to.name().length == 0) {
+                walk.enter(new Filling(walk, dir, to.way().getFirst(), true, null));
             } else {
-                restore(walk, dir, name, ino);
+                restore(walk, dir, to.name(), to.way().getFirst());
             }
             walk.run();
             cold.await();
@@ -142,10 +146,10 @@ final class RestoredTree implements AutoCloseable {
         return into + "/" + dir.pathOf(name);
     }
 
-    private void restore(DepthFirstWalk walk, Directory dir, byte[] name, long ino) {
-        String object = attempt(shown(dir, name), () -> restoreOne(walk, dir, name, ino));
+    private void restore(DepthFirstWalk walk, Directory dir, byte[] name, EarlierFile file) {
+        String object = attempt(shown(dir, name), () -> restoreOne(walk, dir, name, file));
         if (object != null) {
-            cold.add(object, () -> attempt(shown(dir, name), () -> restoreLater(dir, name, ino)));
+            cold.add(object, () -> attempt(shown(dir, name), () -> restoreLater(dir, name, file)));
         }
     }
 
@@ -176,22 +180,42 @@ final class RestoredTree implements AutoCloseable {
     }
 
     /** Restores a file, or enters a directory into the walk. */
-    private void restoreOne(DepthFirstWalk walk, Directory dir, byte[] name, long ino) throws FsException, IOException {
-        EarlierFiles.Inode inode = files.inode(ino);
-        if (inode == null) {
-            throw new FsException(Errno.ENOENT, "the catalog does not know it");
-        }
+    private void restoreOne(DepthFirstWalk walk, Directory dir, byte[] name, EarlierFile file)
+            throws FsException, IOException {
         if (NameText.decode(name).matches("(?s)\\.{0,2}|.*[/\\x00].*")) {
             throw new FsException(Errno.EINVAL, "the catalog has a name that no file can have");
         }
-        Item item = Item.bare(name, inode.stat(), DEVICE).withXattrs(KeptXattrs.of(inode.xattrs()));
+        Version version = file.version();
+        Item item = item(name, version);
         Directory in = makeWay(dir, item);
-        if (inode.stat().isDirectory()) {
-            directory(walk, in, item, ino);
+        if (item.stat().isDirectory()) {
+            directory(walk, in, item, file);
         } else {
-            Item whole = inode.target() == null ? item : item.withData(MemorySegment.ofArray(inode.target()));
-            file(in, whole, ino, inode.retention());
+            file(in, item, version, (version.inode().item().flags() & InodeItem.FLAG_RETENTION) != 0);
         }
+    }
+
+    private static Item item(byte[] name, Version version) {
+        InodeItem was = version.inode().item();
+        FileStat stat = new FileStat(
+                was.mode(),
+                was.uid(),
+                was.gid(),
+                was.rdev(),
+                was.atime(),
+                was.mtime(),
+                was.nlink(),
+                was.size(),
+                version.ino(),
+                0,
+                0,
+                was.proj());
+        List<Xattr> xattrs = version.inode().xattrs().stream()
+                .map(xattr -> new Xattr(xattr.name(), xattr.value()))
+                .toList();
+        Item item = Item.bare(name, stat, DEVICE).withXattrs(KeptXattrs.of(xattrs));
+        byte[] target = version.inode().target();
+        return target == null ? item : item.withData(MemorySegment.ofArray(target));
     }
 
     /**
@@ -217,7 +241,7 @@ final class RestoredTree implements AutoCloseable {
     }
 
     /** In a directory that may have been closed, and have got its time and permissions. */
-    private void restoreLater(Directory was, byte[] name, long ino) throws FsException, IOException {
+    private void restoreLater(Directory was, byte[] name, EarlierFile file) throws FsException, IOException {
         int fd = calls.pinBelow(top, NameText.encode(was.path + "."));
         try {
             if (calls.stat(fd).stat().ino() != was.ino) {
@@ -227,7 +251,7 @@ final class RestoredTree implements AutoCloseable {
                 if (was.restored != null) {
                     allowFilling(fd);
                 }
-                restoreOne(walk, new Directory(fd, was.path, was.handsOnAcl, was.ino, was.restored), name, ino);
+                restoreOne(walk, new Directory(fd, was.path, was.handsOnAcl, was.ino, was.restored), name, file);
                 walk.run();
             } finally {
                 if (was.restored != null) {
@@ -244,18 +268,23 @@ final class RestoredTree implements AutoCloseable {
         private final DepthFirstWalk walk;
         private final Directory dir;
         private final @Nullable FileStat stat;
-        private final EarlierFiles.Names names;
+        private final EarlierFile.Names names;
         private boolean listed = true;
 
         /** @param stat the directory's attributes in the state; null for the top */
-        Filling(DepthFirstWalk walk, Directory dir, long ino, boolean existed, @Nullable FileStat stat) {
+        Filling(DepthFirstWalk walk, Directory dir, EarlierFile file, boolean existed, @Nullable FileStat stat) {
             this.walk = walk;
             this.dir = dir;
             this.stat = stat;
-            if (existed && mode.listsLater()) {
-                attempt(into + "/" + dir.path, () -> later.find(dir.fd, dir.path, files, ino));
+            int onTheWay = to.way().indexOf(file);
+            if (onTheWay >= 0 && onTheWay < to.way().size() - 1) {
+                this.names = new ArrayDeque<>(List.of(to.way().get(onTheWay + 1)))::poll;
+                return;
             }
-            this.names = files.names(ino, (child, size) -> {
+            if (existed && mode.listsLater()) {
+                attempt(into + "/" + dir.path, () -> later.find(dir.fd, dir.path, file));
+            }
+            this.names = file.names((child, size) -> {
                 FileStat there = existed ? statIfThere(dir, child) : null;
                 return !mode.dryRun() && (there == null || mode.force() && there.size() != size);
             });
@@ -264,9 +293,9 @@ final class RestoredTree implements AutoCloseable {
         @Override
         public boolean step() {
             try {
-                EarlierFiles.Name next = report.isStopped() ? null : names.next();
+                EarlierFile next = report.isStopped() ? null : names.next();
                 if (next != null) {
-                    restore(walk, dir, next.name(), next.ino());
+                    restore(walk, dir, next.name(), next);
                 }
                 return next != null;
             } catch (FsException | IOException e) {
@@ -301,11 +330,11 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    private void directory(DepthFirstWalk walk, Directory parent, Item item, long ino) throws FsException {
+    private void directory(DepthFirstWalk walk, Directory parent, Item item, EarlierFile file) throws FsException {
         if (mode.dryRun() && statIfThere(parent, item.name()) == null) {
             notes.accept(NameNote.MISSING, shown(parent, item.name()));
             Directory missing = new Directory(MISSING, parent.pathOf(item.name()) + "/", false, 0, null);
-            walk.enter(new Filling(walk, missing, ino, false, item.stat()));
+            walk.enter(new Filling(walk, missing, file, false, item.stat()));
             return;
         }
         boolean created = !mode.dryRun() && calls.mkdirIfFree(parent.fd, item.name(), OWNER_ALL);
@@ -322,7 +351,11 @@ final class RestoredTree implements AutoCloseable {
             }
             NameNote difference = resets ? null : attributeDifference(fd, there, item);
             if (resets) {
-                prepare(fd, parent, item);
+                prepare(
+                        fd,
+                        parent,
+                        item,
+                        mode.markSeconds() != 0 && file.equals(to.way().getLast()));
             } else if (difference != null) {
                 notes.accept(mode.force() ? NameNote.RESET : difference, shown(parent, item.name()));
             }
@@ -334,7 +367,7 @@ final class RestoredTree implements AutoCloseable {
                     attributes.handsOnAcl(fd),
                     there.ino(),
                     resets ? item.stat() : null);
-            walk.enter(new Filling(walk, dir, ino, !created, item.stat()));
+            walk.enter(new Filling(walk, dir, file, !created, item.stat()));
             fd = MISSING;
         } finally {
             Calls.close(fd);
@@ -342,14 +375,18 @@ final class RestoredTree implements AutoCloseable {
     }
 
     /** Gives a directory its attributes, but lets its owner fill it. A failure does not keep its files back. */
-    private void prepare(int fd, Directory parent, Item item) {
+    private void prepare(int fd, Directory parent, Item item, boolean marks) {
         try {
             if (mode.exact()) {
                 attributes.removeOtherXattrs(fd, item.xattrs());
             } else {
                 attributes.removeOtherAcls(fd, item.xattrs());
             }
-            attributes.apply(fd, item.stat(), item.xattrs());
+            List<Xattr> xattrs = new ArrayList<>(item.xattrs());
+            if (marks) {
+                xattrs.add(UnfinishedMark.of(mode.markSeconds()));
+            }
+            attributes.apply(fd, item.stat(), xattrs);
             allowFilling(fd);
         } catch (FsException e) {
             report.failed(shown(parent, item.name()), e);
@@ -363,28 +400,28 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    private void file(Directory dir, Item item, long ino, boolean retention) throws FsException, IOException {
+    private void file(Directory dir, Item item, Version version, boolean retention) throws FsException, IOException {
         HardLinks.Copy copy = links.find(item);
         int fd = pinIfThere(dir.fd, item.name());
         boolean exists = fd != MISSING;
         NameNote difference;
         try {
-            difference = exists ? difference(fd, item, ino) : NameNote.MISSING;
+            difference = exists ? difference(fd, item, version) : NameNote.MISSING;
             if (exists
                     && mode.force()
                     && mode.exact()
                     && difference != NameNote.CONTENTS
-                    && !hasRightLinks(fd, copy, ino)) {
+                    && !hasRightLinks(fd, copy, version.ino())) {
                 difference = NameNote.LINKS;
             }
             if (difference != null && exists && !mode.force()) {
                 notes.accept(difference, shown(dir, item.name()));
                 return;
             }
-            if (difference != null && !retention && mayReset(fd, item, ino, difference)) {
+            if (difference != null && !retention && mayReset(fd, item, version, difference)) {
                 reset(dir, fd, item);
             } else if (difference != null) {
-                replace(dir, exists ? calls.stat(fd).stat() : null, item, copy, ino, retention);
+                replace(dir, exists ? calls.stat(fd).stat() : null, item, copy, version, retention);
             }
         } finally {
             Calls.close(fd);
@@ -409,15 +446,15 @@ final class RestoredTree implements AutoCloseable {
      * Whether a file with the right contents may get its attributes back in place. A file that another user has put
      * there is replaced, because that user may still have it open.
      */
-    private boolean mayReset(int fd, Item item, long ino, NameNote difference) throws FsException, IOException {
+    private boolean mayReset(int fd, Item item, Version version, NameNote difference) throws FsException, IOException {
         if (!List.of(NameNote.ATTRIBUTES, NameNote.XATTRS, NameNote.TIME).contains(difference)
-                || files.outcome(ino) != Outcome.EXACT
-                || files.records(ino).isEmpty()) {
+                || version.outcome() != Outcome.EXACT
+                || version.records().isEmpty()) {
             return false;
         }
         FileStat there = calls.stat(fd).stat();
         return there.nlink() <= item.stat().nlink()
-                && (there.uid() == item.stat().uid() || there.ino() == ino)
+                && (there.uid() == item.stat().uid() || there.ino() == version.ino())
                 && (FuseAccess.isRoot() || there.uid() == MountCalls.geteuid())
                 && (item.stat().mode() & (Modes.S_ISUID | Modes.S_ISGID)) == 0;
     }
@@ -437,17 +474,17 @@ final class RestoredTree implements AutoCloseable {
             @Nullable FileStat there,
             Item item,
             HardLinks.@Nullable Copy copy,
-            long ino,
+            Version version,
             boolean retention)
             throws FsException, IOException {
         String path = shown(dir, item.name());
-        Outcome outcome = files.outcome(ino);
+        Outcome outcome = version.outcome();
         NameNote outdated = NameNote.of(outcome);
         if (outdated != null && there != null) {
             throw new IOException("not replaced: " + outdated.text());
         }
         if (!mode.dryRun()) {
-            long madeIno = put(dir, item, ino, copy, there != null);
+            long madeIno = put(dir, item, version, copy, there != null);
             if (retention) {
                 retained.add(
                         dir.pathOf(item.name()),
@@ -480,7 +517,7 @@ final class RestoredTree implements AutoCloseable {
     }
 
     /** Null if an open file is as the item. */
-    private @Nullable NameNote difference(int fd, Item item, long ino) throws FsException, IOException {
+    private @Nullable NameNote difference(int fd, Item item, Version version) throws FsException, IOException {
         FileStat there = calls.stat(fd).stat();
         if (there.isDirectory() && mode.force()) {
             throw new FsException(Errno.EISDIR);
@@ -490,8 +527,8 @@ final class RestoredTree implements AutoCloseable {
         }
         boolean looksEqual = attributes.isCopy(fd, there, item.stat(), item.data());
         List<ArchiveRecord> records =
-                there.size() == item.stat().size() && (looksEqual || mode.force()) ? files.records(ino) : List.of();
-        if (records.isEmpty() ? !looksEqual : !present.areEqual(fd, ino, records)) {
+                there.size() == item.stat().size() && (looksEqual || mode.force()) ? version.records() : List.of();
+        if (records.isEmpty() ? !looksEqual : !present.areEqual(fd, version)) {
             return NameNote.CONTENTS;
         }
         return looksEqual ? attributeDifference(fd, there, item) : NameNote.TIME;
@@ -508,11 +545,11 @@ final class RestoredTree implements AutoCloseable {
      * @param copy an earlier name of the same file
      * @return its inode number in the directory's file system
      */
-    private long put(Directory dir, Item item, long ino, HardLinks.@Nullable Copy copy, boolean replaces)
+    private long put(Directory dir, Item item, Version version, HardLinks.@Nullable Copy copy, boolean replaces)
             throws FsException, IOException {
         try (PendingFile file = new PendingFile(calls, dir.fd)) {
             if (copy == null) {
-                fill(file, item, ino, replaces);
+                fill(file, item, version, replaces);
                 try {
                     if (dir.handsOnAcl) {
                         attributes.removeOtherAcls(file.descriptor(), item.xattrs());
@@ -543,13 +580,13 @@ final class RestoredTree implements AutoCloseable {
         }
     }
 
-    private void fill(PendingFile file, Item item, long ino, boolean durable) throws FsException, IOException {
+    private void fill(PendingFile file, Item item, Version version, boolean durable) throws FsException, IOException {
         if (!item.stat().isRegular()) {
             file.make(item);
         } else if (item.stat().size() == 0) {
             file.write(null, 0, buffer, false);
         } else {
-            try (EarlierFiles.Bytes contents = files.open(ino)) {
+            try (EarlierFile.Bytes contents = version.contents().open()) {
                 file.write(contents, item.stat().size(), buffer, durable);
             }
         }

@@ -2,6 +2,8 @@ package org.scoutfs.app.bulk;
 
 import java.io.IOException;
 import java.util.Locale;
+import org.scoutfs.archive.LocalTimes;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.NamedValues;
@@ -10,16 +12,22 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.HostClock;
-import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
+import picocli.CommandLine.Option;
 
 /**
- * A command that copies {@link EarlierFiles} into directories of today. What is in the way and differs is kept and
- * named, unless it is to be replaced. A file whose contents cannot be had is reported, and the rest goes on.
+ * A command that copies {@linkplain EarlierFile earlier files} into directories of today. What is in the way and
+ * differs is kept and named, unless it is to be replaced. A file whose contents cannot be had is reported, and the rest
+ * goes on.
  */
 public abstract class RestoringCommand extends BulkCommand {
     /** Exit code: nothing has failed, but names that differ were kept. */
     public static final int KEPT = 3;
+
+    @Option(
+            names = {"-n", "--dry-run"},
+            description = "Change nothing, and list what would be done.")
+    private boolean dryRun;
 
     private long kept;
     private long later;
@@ -27,34 +35,24 @@ public abstract class RestoringCommand extends BulkCommand {
     /** Calls {@link #restore} for each file or tree. */
     protected abstract void restoreAll() throws FsException, IOException;
 
-    /** What to do about names that were kept. */
-    protected abstract String adviceOnKept();
+    protected final boolean isDryRun() {
+        return dryRun;
+    }
 
     @Override
     final void run() throws FsException, IOException {
         restoreAll();
     }
 
-    /**
-     * Restores one file or directory, and reports the result.
-     *
-     * @param name of the copy; empty if the directory itself gets the entries
-     */
-    protected final void restore(EarlierFiles files, long ino, String into, byte[] name, boolean force, HostClock clock)
-            throws FsException {
-        restore(files, ino, into, name, new RestoreMode(force, false, false, null), clock);
-    }
-
-    final void restore(EarlierFiles files, long ino, String into, byte[] name, RestoreMode mode, HostClock clock)
-            throws FsException {
-        String path = name.length == 0 ? into : into + "/" + NameText.decode(name);
+    /** Restores one file or directory, and reports the result. */
+    protected final void restore(Destination to, RestoreMode mode, HostClock clock) throws FsException {
+        String path = to.top();
         long keptBefore = kept;
         long failedBefore = failures();
         BatchReport made = new BatchReport(path, BulkOrder.WRITE, this);
         ColdFiles cold = new ColdFiles(clock, this, this::notice);
-        try (RestoredTree tree =
-                new RestoredTree(files, into, mode, made, this, (note, at) -> note(note, at, mode.dryRun()), cold)) {
-            tree.restore(name, ino);
+        try (RestoredTree tree = new RestoredTree(to, mode, made, this, this::note, cold)) {
+            tree.restore();
         }
         boolean allFailed = made.isEmpty() && failures() > failedBefore;
         row(new Row() {
@@ -73,12 +71,14 @@ public abstract class RestoringCommand extends BulkCommand {
         });
     }
 
-    /** Prints a result. */
-    protected final void show(Row row) {
-        row(row);
+    /** Says which state a path is restored from. */
+    protected final void showState(String path, CatalogState state) {
+        row(NamedValues.shownAs(ShownText.of("'" + path + "' as of " + LocalTimes.text(state.unixSeconds())) + "\n")
+                .text("path", path)
+                .signed("time", state.unixSeconds()));
     }
 
-    private void note(NameNote note, String path, boolean dryRun) {
+    private void note(NameNote note, String path) {
         later += note == NameNote.LATER ? 1 : 0;
         kept += note.isKept() ? 1 : 0;
         String line = note.verb(dryRun) + " '" + ShownText.of(path) + "': " + note.text() + "\n";
@@ -98,12 +98,13 @@ public abstract class RestoringCommand extends BulkCommand {
     final int exitCode() {
         if (later > 0) {
             notice(Counted.of(later, "name that came later stays", "names that came later stay")
-                    + "; --force with --move-later DIR moves them aside");
+                    + "; 'scoutfs archive rollback --move-later DIR' moves them aside");
         }
         if (kept == 0) {
             return 0;
         }
-        notice("kept " + Counted.of(kept, "name that differs", "names that differ") + "; " + adviceOnKept());
+        notice("kept " + Counted.of(kept, "name that differs", "names that differ")
+                + "; rename what is in the way, or use --into");
         return KEPT;
     }
 }

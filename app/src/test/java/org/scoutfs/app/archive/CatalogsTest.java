@@ -25,7 +25,7 @@ import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.error.FsException;
 import org.scoutfs.host.Host;
 
-/** What {@code ls}, {@code log} and {@code restore} read of the catalogs of two stores. */
+/** What {@code ls}, {@code log} and {@code undelete} read of the catalogs of two stores. */
 class CatalogsTest {
     @TempDir
     private Path dir;
@@ -49,7 +49,7 @@ class CatalogsTest {
 
     private List<InProcess.Result> runAll() throws IOException {
         String into = Files.createTempDirectory(dir, "into").toString();
-        return List.of(run("ls", "/"), run("log", "/file"), run("restore", "--path", "/file", "--into", into));
+        return List.of(run("ls", "/"), run("log", "/file"), run("undelete", "/file", "--into", into));
     }
 
     private static void damageLatest(ArchiveStore store) throws IOException {
@@ -119,7 +119,7 @@ class CatalogsTest {
                     {"time":1800000000,"name":"sub","ino":1003,"type":"directory","mode":493,"uid":0,"gid":0,"size":0,"mtime":0}
                     """);
         assertThat(run("ls", "/d/busy").out().lines()).hasSize(2);
-        assertThat(run("ls", "/d/done").err()).contains("that state has no '/d/done'");
+        assertThat(run("ls", "/d/done").err()).contains("'/d/done': the state of that time does not have it");
     }
 
     /** The first and the last state have the same inode number, position and version for different files. */
@@ -160,7 +160,7 @@ class CatalogsTest {
 
     private void assertNewestIsUsed() throws IOException {
         Path into = Files.createTempDirectory(dir, "into");
-        assertThat(run("restore", "--path", "/file", "--into", into.toString()).exitCode())
+        assertThat(run("undelete", "/file", "--into", into.toString()).exitCode())
                 .isZero();
         assertThat(into.resolve("file")).hasContent("the second");
         assertThat(run("ls", "--at", "@" + 2 * WrittenStates.TIME, "/").out()).contains(" 10 ");

@@ -73,8 +73,8 @@ class RestoreIT {
             scoutfs("archive", "run", "-p", mount.toString(), "--once");
             Files.delete(report.resolve("figures"));
             Files.writeString(report.resolve("text"), "the work of today");
-            List<String> restore =
-                    List.of("archive", "restore", "--store", store, "--path", "/report", "--into", mount.toString());
+            List<String> restore = List.of("archive", "undelete", report.toString(), "--at", "now");
+            List<String> rollBack = List.of("archive", "rollback", report.toString(), "--to", "now");
 
             InProcess.Result kept = run(restore, "--json");
             assertThat(kept.exitCode()).isEqualTo(3);
@@ -82,11 +82,11 @@ class RestoreIT {
             assertThat(report.resolve("figures")).hasContent("figures");
 
             Files.move(Path.of(store, "objects"), dir.resolve("away"));
-            assertThat(run(restore, "--force").exitCode()).isEqualTo(1);
+            assertThat(run(rollBack).exitCode()).isEqualTo(1);
             assertThat(report.resolve("text")).hasContent("the work of today");
 
             Files.move(dir.resolve("away"), Path.of(store, "objects"));
-            assertThat(run(restore, "--force").exitCode()).isZero();
+            assertThat(run(rollBack).exitCode()).isZero();
             assertThat(report.resolve("text")).hasContent("draft");
             assertThat(run(restore).exitCode()).isZero();
             assertThat(report.toFile().list()).containsExactlyInAnyOrder("figures", "text");
@@ -119,9 +119,10 @@ class RestoreIT {
             volume.mount("");
             try (ArchiveStore opened = ArchiveStore.open(Path.of(store), 1);
                     ObjectStorage.Held _ = opened.tryLock()) {
-                assertThat(agent(mount, store).run(SECONDS, "adopt").exitCode()).isEqualTo(1);
+                assertThat(run(accept(mount, store)).exitCode()).isEqualTo(1);
             }
-            assertThat(succeed("adopt", target)).contains("copy them within keep-past", "--at @");
+            assertThat(scoutfs(accept(mount, store).toArray(String[]::new)))
+                    .contains("copy them within keep-past", "--at @");
             Files.writeString(mount.resolve("later"), "later");
             scoutfs("archive", "run", "-p", mount.toString(), "--once");
             succeed("stage", target, mount + "/file");
@@ -165,23 +166,25 @@ class RestoreIT {
             scoutfs("archive", "store", "add", "-p", mount.toString(), "new", dir + "/new");
             scoutfs("archive", "run", "-p", mount.toString(), "--once");
             Path back = Files.createDirectory(mount.resolve("back"));
-            succeed("restore", List.of("--store", dir + "/new", "--path", "/", "--into", back.toString()));
+            succeed("undelete", List.of("--store", dir + "/new", "/", "--into", back.toString()));
             assertThat(back.resolve("link")).hasContent("precious");
             assertThatThrownBy(() -> Files.delete(back.resolve("file"))).hasMessageContaining("not permitted");
 
             Files.delete(old.resolve("tmp"));
             Files.createDirectory(old.resolve("tmp"));
-            succeed("adopt", List.of("-p", mount.toString(), "--store", old.toString()));
+            scoutfs(accept(mount, old.toString()).toArray(String[]::new));
             volume.unmount();
             volume.check();
         }
         try (TestVolume volume = TestVolume.existing(dir.resolve("drill"))) {
             volume.mount("");
-            assertThat(run(List.of("archive", "adopt", "-p", volume.mountPoint().toString(), "-s", old.toString()))
-                            .err())
-                    .contains("has not owned");
+            assertThat(run(accept(volume.mountPoint(), old.toString())).err()).contains("has not owned");
             volume.unmount();
         }
+    }
+
+    private static List<String> accept(Path mount, String store) {
+        return List.of("archive", "store", "accept", "-p", mount.toString(), store);
     }
 
     private String succeed(String command, List<String> target, String... more)
@@ -286,18 +289,8 @@ class RestoreIT {
     /** What was removed or changed since, from an earlier state. */
     private void bringBack(String store, String then, Path into) throws Exception {
         for (String path : List.of("/a", "big")) {
-            assertThat(scoutfs(
-                            "archive",
-                            "restore",
-                            "--store",
-                            store,
-                            "--at",
-                            then,
-                            "--path",
-                            path,
-                            "--into",
-                            into.toString()))
-                    .startsWith("restored '" + into);
+            assertThat(scoutfs("archive", "undelete", "--store", store, "--at", then, path, "--into", into.toString()))
+                    .contains("\nrestored '" + into);
         }
         assertThat(into.resolve("a/b/f1")).hasContent("file 1");
         assertThat(Files.getAttribute(into.resolve("a/b/f1"), "unix:uid")).isEqualTo(1000);

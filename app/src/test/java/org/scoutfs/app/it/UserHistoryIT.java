@@ -38,6 +38,7 @@ class UserHistoryIT {
     private static ArchiveAgent agent;
     private static String tree;
     private static String withoutAgent;
+    private static String rootWithoutAgent;
 
     @BeforeAll
     static void archiveAndRemove() throws Exception {
@@ -77,6 +78,10 @@ class UserHistoryIT {
         shell("", "rm -r shared/halfway");
         agent.succeed(SECONDS, "run", "--once");
         withoutAgent = run(ALICE, "scoutfs log shared/file").output();
+        rootWithoutAgent = shell("", """
+            cd shared/emptied; scoutfs ls --deleted; scoutfs log -p .. a; mkdir ../../roots
+            scoutfs undelete --into ../../roots ../deep/a; stat -c '%n %u %a' ../../roots/a; cat ../../roots/a/b/two
+            """);
         agent.start("--stage-only");
         // It waits for the agent, which is only starting.
         shell(ALICE, "mkdir shared/early; scoutfs undelete --into shared/early shared/file");
@@ -116,6 +121,26 @@ class UserHistoryIT {
     @Test
     void withoutAnAgentItSaysSo() {
         assertThat(withoutAgent).contains("no archive agent runs on this host");
+    }
+
+    @Test
+    void rootNeedsNoAgent() {
+        assertThat(rootWithoutAgent).containsSubsequence("./sub/b", "removed", "roots/a 4001 700\ntwo\n");
+    }
+
+    @Test
+    void aUserListsOnlyTheirOwnFilesOfAState() throws Exception {
+        assertThat(shell(ALICE, "scoutfs ls shared/resumed"))
+                .containsPattern("archived +1\n")
+                .doesNotContain(" 2\n");
+        assertThat(run(BOB, "scoutfs ls shared/resumed").output()).contains("no file of yours");
+    }
+
+    @Test
+    void rootFindsAPathThroughABindMount() throws Exception {
+        Path box = Files.createDirectory(dir.resolve("bound"));
+        assertThat(shell("unshare -m", "mount --bind shared %1$s; scoutfs log %1$s/file".formatted(box)))
+                .contains("removed");
     }
 
     @Test
@@ -211,19 +236,19 @@ class UserHistoryIT {
 
     @Test
     void aUserListsTheirDeletedFilesAndIsToldHowToGetThem() throws Exception {
-        assertThat(shell(ALICE, "cd shared; scoutfs deleted emptied | cut -c 20- | tr -s ' '")
+        assertThat(shell(ALICE, "cd shared; scoutfs ls --deleted emptied | cut -c 20- | tr -s ' '")
                         .lines())
                 .containsExactlyInAnyOrder(
                         " SIZE CONTENTS PATH",
                         " 2.00 B archived emptied/a",
                         " - - emptied/sub/",
                         " 2.00 B archived emptied/sub/b");
-        assertThat(shell(BOB, "scoutfs deleted shared")).contains("no deleted file of yours");
-        assertThat(shell(ALICE, "cd shared/again; scoutfs deleted --json").lines())
+        assertThat(shell(BOB, "scoutfs ls --deleted shared")).contains("no deleted file of yours");
+        assertThat(shell(ALICE, "cd shared/again; scoutfs ls --deleted --json").lines())
                 .singleElement()
                 .asString()
                 .contains("\"path\":\"./old\"", "\"archived\":true");
-        assertThat(shell(ALICE, "ln -s lots shared/link; scoutfs deleted --json shared/link")
+        assertThat(shell(ALICE, "ln -s lots shared/link; scoutfs ls --deleted --json shared/link")
                         .lines())
                 .hasSize(3000)
                 .doesNotHaveDuplicates();
@@ -231,7 +256,7 @@ class UserHistoryIT {
         String told = partly("shared/emptied");
         assertThat(told).contains("3 names were removed from 'shared/emptied' earlier");
         String option = atOption(told);
-        assertThat(shell(ALICE, "scoutfs undelete shared/emptied " + option + "; scoutfs deleted shared/emptied"))
+        assertThat(shell(ALICE, "scoutfs undelete shared/emptied " + option + "; scoutfs ls --deleted shared/emptied"))
                 .contains("no deleted file of yours");
     }
 

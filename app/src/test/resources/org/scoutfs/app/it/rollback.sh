@@ -43,20 +43,20 @@ mkdir away
 grep -rlaE '^(acl|touched|released)$' cold/objects | xargs mv -t away
 
 before=$(snapshot)
-archive restore --path /p --into "$mnt" --force --move-later "$mnt/p/aside" --dry-run
+archive rollback "$mnt/p" --to now --move-later "$mnt/p/aside" --dry-run
 [[ $(snapshot) == "$before" ]]
 says "would restore '$mnt/p/silent': it differs"
 says "would restore '$mnt/p/acl': only its attributes differ"
 says "would restore '$mnt/p/was-directory/file': it is missing"
 says "would move '$mnt/p/db-wal'"
 
-archive restore --path /p --into "$mnt" --force --move-later "$mnt/p/aside"
+archive rollback "$mnt/p" --to now --move-later "$mnt/p/aside"
 says "'$mnt/p/linked': the file that it replaces has other names"
 rsync -naAXci --delete --exclude /aside --exclude /released model/ "$mnt/p/" > said
 [[ ! -s said && $(stat -c %u "$mnt/p/released") == 0 ]]
 [[ $mnt/p/twin -ef $mnt/p/split && ! $mnt/p/twin -ef $mnt/p/joined && $mnt/p/silent -ef $mnt/p/second-name ]]
 [[ $(cat "$mnt"/p/aside/p/{db-wal,was-file/inner,was-directory} | xargs) == 'later later later' ]]
 
-archive restore --path /p --into "$mnt" --force
+archive rollback "$mnt/p" --to now
 says "kept '$mnt/p/aside': it came later"
 says '12 files were there already'

@@ -76,9 +76,11 @@ public final class Catalog {
     /**
      * Opens a catalog for reading that remembers its states, and so may return some that were pruned. See
      * {@link #forgetStates}.
+     *
+     * @param follows whether each call looks for new states; a command needs only those that it has seen first
      */
-    public static Catalog remembering(ObjectStorage storage, HostClock clock) {
-        return new Catalog(storage, new SecureRandom()::nextLong, new StateListing(storage, clock), null);
+    public static Catalog remembering(ObjectStorage storage, HostClock clock, boolean follows) {
+        return new Catalog(storage, new SecureRandom()::nextLong, new StateListing(storage, clock, follows), null);
     }
 
     /** Makes the next call list all states again. Call it when a state cannot be read. */
@@ -242,7 +244,7 @@ public final class Catalog {
     public SortedMap<HistoryId, BitSet> missing() throws IOException {
         ExpectedStates expected = new ExpectedStates().add(storage);
         Map<HistoryId, Integer> reached = expected.reached();
-        List<CatalogState> listed = states.listAll();
+        List<CatalogState> listed = StoredStates.list(storage, "");
         return expected.add(storage).missing(reached, listed);
     }
 

@@ -98,11 +98,10 @@ public final class PathHistory {
      *
      * @param inode the inode at the path; if the path is gone, the inode as it was before
      * @param stored what kind of copy the store had of its contents
-     * @param name the new name if it was renamed within its directory, otherwise null
+     * @param name the new name if it was renamed within its directory, otherwise empty
      */
     @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
-    public record Moment(
-            CatalogState state, Change change, long ino, CatalogInode inode, Stored stored, byte @Nullable [] name) {}
+    public record Moment(CatalogState state, Change change, long ino, CatalogInode inode, Stored stored, byte[] name) {}
 
     private final Catalog catalog;
     private final SegmentReaders readers;
@@ -395,7 +394,7 @@ public final class PathHistory {
                     resolved.ino(),
                     view.shown(resolved.last),
                     stored.of(resolved.ino(), resolved.last),
-                    null));
+                    new byte[0]));
         }
     }
 
@@ -443,6 +442,6 @@ public final class PathHistory {
                 before.ino(),
                 view.shown(was),
                 stored.of(before.ino(), was),
-                name.isEmpty() ? null : name.getFirst().name()));
+                name.isEmpty() ? new byte[0] : name.getFirst().name()));
     }
 }

@@ -20,18 +20,22 @@ final class StateListing {
 
     private final ObjectStorage storage;
     private final HostClock clock;
+    private final boolean follows;
     private volatile long listedNanos;
     private volatile List<CatalogState> known = List.of();
 
-    StateListing(ObjectStorage storage, HostClock clock) {
+    /** @param follows whether each call looks for new states */
+    StateListing(ObjectStorage storage, HostClock clock, boolean follows) {
+        this.follows = follows;
         this.storage = storage;
         this.clock = clock;
     }
 
     List<CatalogState> all() throws IOException {
         List<CatalogState> before = known;
-        List<CatalogState> all =
-                before.isEmpty() || clock.nanoTime() - listedNanos >= FRESH_NANOS ? null : withNew(before);
+        List<CatalogState> all = before.isEmpty() || clock.nanoTime() - listedNanos >= FRESH_NANOS
+                ? null
+                : follows ? withNew(before) : before;
         if (all == null) {
             all = StoredStates.list(storage, "");
             listedNanos = clock.nanoTime();

@@ -97,15 +97,15 @@ final class AskerRights {
 
     /**
      * Returns an inode with only the attributes that the asker can set on a restored file. An owner or group that the
-     * asker cannot assign becomes {@link EarlierFile#ANY_ID}.
+     * asker cannot assign becomes {@link ListedFile#ANY_ID}.
      */
     CatalogInode restorable(long ino, CatalogInode inode) {
         InodeItem item = statOnly(inode).item();
         boolean directory = Modes.isDirectory(item.mode());
         if (!asker.privileged()) {
-            item.setUid(EarlierFile.ANY_ID);
+            item.setUid(ListedFile.ANY_ID);
             if (!who.inGroup(item.gid())) {
-                item.setGid(EarlierFile.ANY_ID);
+                item.setGid(ListedFile.ANY_ID);
                 item.setMode(item.mode() & ~Modes.S_ISGID);
             }
         }

@@ -46,6 +46,8 @@ public final class Catalogs {
     private final Set<String> reasons = new LinkedHashSet<>();
     private final Map<Catalog, Set<CatalogState>> damagedStates = new HashMap<>();
 
+    private final Map<Named, SortedMap<HistoryId, BitSet>> missingStates = new HashMap<>();
+
     private Errno errno = Errno.ENOENT;
     private @Nullable Damage leastDamaged;
 
@@ -54,7 +56,11 @@ public final class Catalogs {
 
     private int places;
 
-    private record Named(String store, Catalog catalog) {}
+    private record Named(ArchiveStore opened, Catalog catalog) {
+        String store() {
+            return StorageKinds.withoutOptions(opened.location());
+        }
+    }
 
     private record Candidate(Named named, CatalogState state) {}
 
@@ -63,7 +69,7 @@ public final class Catalogs {
      *
      * @param sound the catalog's last sound state before the one that was asked for
      */
-    public record Damage(String store, Catalog catalog, CatalogState sound) {}
+    record Damage(String store, Catalog catalog, CatalogState sound) {}
 
     /** What a command does with a state. */
     @FunctionalInterface
@@ -96,7 +102,15 @@ public final class Catalogs {
     /** Adds the catalog of a store. This does not need the store's contents. */
     public void add(ArchiveStore store) {
         places++;
-        catalogs.add(new Named(StorageKinds.withoutOptions(store.location()), store.catalog(host)));
+        catalogs.add(new Named(store, Catalog.remembering(store.catalogStorage(), host.clock(), false)));
+    }
+
+    ArchiveStore storeOf(Catalog catalog) {
+        return catalogs.stream()
+                .filter(named -> named.catalog.equals(catalog))
+                .findFirst()
+                .orElseThrow()
+                .opened;
     }
 
     /** Notes a place that cannot be opened. */
@@ -114,7 +128,7 @@ public final class Catalogs {
     }
 
     /** Says that only one path is wanted, so that a time may also select a thinned state that keeps it. */
-    public void restrictTo(List<byte[]> names) {
+    void restrictTo(List<byte[]> names) {
         path = names;
     }
 
@@ -132,7 +146,7 @@ public final class Catalogs {
      *
      * @param found false for an unwanted result. Such a result is returned only if no store gives a better one
      */
-    public <T> T use(@Nullable Long at, Use<T> use, Predicate<T> found) throws FsException {
+    <T> T use(@Nullable Long at, Use<T> use, Predicate<T> found) throws FsException {
         Optional<T> notFound = Optional.empty();
         List<Candidate> left = new ArrayList<>();
         catalogs.forEach(named -> states(named, at).forEach(state -> left.add(new Candidate(named, state))));
@@ -154,13 +168,13 @@ public final class Catalogs {
                 }
                 notFound = Optional.of(result);
             } catch (ObjectException | CorruptionException e) {
-                failed(next.named.store, e);
+                failed(next.named.store(), e);
                 if (damaged.add(next.named) && !left.isEmpty() && isBehind(left.getFirst(), next)) {
                     // Also try this catalog's last sound state, because the other stores may be days behind it.
                     findSound(next.named, at).ifPresent(sound -> left.add(new Candidate(next.named, sound)));
                 }
             } catch (IOException e) {
-                failed(next.named.store, e);
+                failed(next.named.store(), e);
                 left.removeIf(other -> other.named.equals(next.named));
                 if (requiresNewest && !left.isEmpty() && isBehind(left.getFirst(), next)) {
                     throw new FsException(
@@ -185,8 +199,10 @@ public final class Catalogs {
         throw new FsException(
                 errno,
                 why,
-                new Advice("the latest sound state is of %s, in %s: restore and ls use it with --store %s --at @%d"
-                        .formatted(time(damage.sound), damage.store, damage.store, damage.sound.unixSeconds())));
+                new Advice(
+                        "the latest sound state is of %s, in %s: restore, ls and undelete use it with --store %s --at @%d"
+                                .formatted(
+                                        time(damage.sound), damage.store, damage.store, damage.sound.unixSeconds())));
     }
 
     private static boolean isBehind(Candidate one, Candidate newer) {
@@ -197,7 +213,7 @@ public final class Catalogs {
 
         if (places > 1 || !reasons.isEmpty()) {
             reasons.forEach(remarks);
-            remarks.accept("used the catalog in " + used.named.store + ", as of " + time(used.state));
+            remarks.accept("used the catalog in " + used.named.store() + ", as of " + time(used.state));
         }
         CatalogState origin = used.state.seq() == 0 ? lastOfVolume(used) : null;
         for (Candidate other : others) {
@@ -205,14 +221,14 @@ public final class Catalogs {
                 remarks.accept(("the state in use is from %s or before: an earlier restore gave it a newer time."
                                 + " The catalog in %s has"
                                 + " missed that restore, and has a later state, of %s: use it with --at @%d")
-                        .formatted(time(origin), other.named.store, time(other.state), other.state.unixSeconds()));
+                        .formatted(time(origin), other.named.store(), time(other.state), other.state.unixSeconds()));
             }
             // Do not compare the seqs if a restore has given the used state a newer time: its seq is then 0.
             if (used.state.seq() != 0 && other.state.seq() > used.state.seq() && !used.state.follows(other.state)) {
                 remarks.accept(("the catalog in %s has an earlier time, %s, but has more changes. Unless the volume was"
                                 + " reset to an earlier state, a clock was wrong and that catalog is the newer one:"
                                 + " use it with --at @%d")
-                        .formatted(other.named.store, time(other.state), other.state.unixSeconds()));
+                        .formatted(other.named.store(), time(other.state), other.state.unixSeconds()));
             }
         }
     }
@@ -243,12 +259,12 @@ public final class Catalogs {
         try {
             List<CatalogState> all = named.catalog.states();
             if (all.isEmpty()) {
-                reasons.add("there is no catalog in '" + named.store + "': name a store whose agent keeps one");
+                reasons.add("there is no catalog in '" + named.store() + "': name a store whose agent keeps one");
                 return List.of();
             }
             CatalogState state = at == null ? Catalog.latest(all) : stateAt(named, at);
             if (state == null) {
-                reasons.add("the oldest state in " + named.store + " is of " + time(Collections.min(all, BY_TIME)));
+                reasons.add("the oldest state in " + named.store() + " is of " + time(Collections.min(all, BY_TIME)));
                 return List.of();
             }
             remarkOnMissing(named, state, all);
@@ -258,7 +274,7 @@ public final class Catalogs {
                             .filter(other -> other.unixSeconds() == state.unixSeconds())
                             .toList();
         } catch (IOException e) {
-            failed(named.store, e);
+            failed(named.store(), e);
             return List.of();
         }
     }
@@ -268,7 +284,7 @@ public final class Catalogs {
         try {
             return path.isEmpty() ? named.catalog.at(at) : named.catalog.at(at, path);
         } catch (ObjectException | FsException e) {
-            failed(named.store, e);
+            failed(named.store(), e);
             return named.catalog.at(at);
         }
     }
@@ -281,19 +297,22 @@ public final class Catalogs {
                     .findFirst()
                     .orElse(null);
             SortedMap<HistoryId, BitSet> missing = new TreeMap<>();
-            named.catalog
-                    .missing()
+            if (!missingStates.containsKey(named)) {
+                missingStates.put(named, named.catalog.missing());
+            }
+            missingStates
+                    .get(named)
                     .forEach((history, numbers) -> numbers.stream()
                             .mapToObj(number -> new CatalogState(history, 0, number, 0, 0))
                             .filter(state -> state.follows(chosen) && (next == null || next.follows(state)))
                             .forEach(state -> missing.computeIfAbsent(history, _ -> new BitSet())
                                     .set(state.number())));
             if (!missing.isEmpty()) {
-                reasons.add(ExpectedStates.describe(missing, named.store));
+                reasons.add(ExpectedStates.describe(missing, named.store()));
             }
         } catch (IOException e) {
             // A restore does not depend on these notes.
-            reasons.add("it is not known whether states are missing in " + named.store + ": " + Reason.of(e));
+            reasons.add("it is not known whether states are missing in " + named.store() + ": " + Reason.of(e));
         }
     }
 
@@ -305,6 +324,7 @@ public final class Catalogs {
     /** Verifies a catalog, and returns its latest sound state. */
     private Optional<CatalogState> findSound(Named named, @Nullable Long at) {
         try {
+            named.catalog.forgetStates();
             Set<CatalogState> damaged = Set.copyOf(named.catalog.verify(_ -> {}));
             damagedStates.put(named.catalog, damaged);
             CatalogState sound = named.catalog.states().stream()
@@ -314,7 +334,7 @@ public final class Catalogs {
             if (sound != null
                     && !damaged.isEmpty()
                     && (leastDamaged == null || sound.unixSeconds() > leastDamaged.sound.unixSeconds())) {
-                leastDamaged = new Damage(named.store, named.catalog, sound);
+                leastDamaged = new Damage(named.store(), named.catalog, sound);
             }
             return Optional.ofNullable(sound);
         } catch (IOException | FsException e) {
@@ -324,7 +344,7 @@ public final class Catalogs {
     }
 
     /** The states of a catalog that are known to be damaged. */
-    public Set<CatalogState> damaged(Catalog catalog) {
+    Set<CatalogState> damaged(Catalog catalog) {
         return damagedStates.getOrDefault(catalog, Set.of());
     }
 
@@ -332,7 +352,8 @@ public final class Catalogs {
      * Returns the damaged catalog whose last sound state is the newest, after {@link #use} has failed; null if there is
      * none.
      */
-    public @Nullable Damage leastDamaged() {
+    @Nullable
+    Damage leastDamaged() {
         return leastDamaged;
     }
 }

@@ -16,7 +16,7 @@ import org.scoutfs.libc.NameText;
  * restored. The restored file is a new inode without records, so the sum would apply again, and the file would never
  * count as archived.
  */
-public final class ExpiredSum {
+final class ExpiredSum {
     private ExpiredSum() {}
 
     /**
@@ -25,7 +25,7 @@ public final class ExpiredSum {
      *
      * @param inode must still have its records
      */
-    public static CatalogInode removedFrom(long ino, CatalogInode inode) {
+    static CatalogInode removedFrom(long ino, CatalogInode inode) {
         if (inode.xattrs().stream().noneMatch(ExpiredSum::isGivenSum)) {
             return inode;
         }

@@ -3,6 +3,7 @@ package org.scoutfs.archive.past;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,17 +13,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
-import org.scoutfs.archive.past.EarlierFile.Step;
+import org.scoutfs.archive.past.HistoryQuestions.Begin;
+import org.scoutfs.archive.past.HistoryQuestions.Contents;
+import org.scoutfs.archive.past.HistoryQuestions.Deleted;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
-import org.scoutfs.archive.past.HistoryQuestions.Page;
-import org.scoutfs.archive.past.HistoryQuestions.Piece;
+import org.scoutfs.archive.past.HistoryQuestions.Entries;
+import org.scoutfs.archive.past.HistoryQuestions.Find;
+import org.scoutfs.archive.past.HistoryQuestions.Found;
+import org.scoutfs.archive.past.HistoryQuestions.Log;
+import org.scoutfs.archive.past.HistoryQuestions.Moments;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.History;
 import org.scoutfs.archive.store.StoreSet;
@@ -67,25 +72,34 @@ public final class HistoryAnswers {
         List<CatalogState> of(ArchiveStore store, Catalog catalog) throws FsException, IOException;
     }
 
-    private record Found(ArchiveStore store, Catalog catalog, List<CatalogState> states) {}
+    private record Copy(ArchiveStore store, Catalog catalog, List<CatalogState> states) {}
 
     @FunctionalInterface
-    private interface Reply {
-        /** Only parses the question. The returned action does the work and writes the answer. */
-        Messages.Writing to(Asker asker, Messages.In question) throws FsException, IOException;
+    private interface Reply<Q> {
+        Object to(Asker asker, Q question) throws FsException, IOException;
     }
 
-    private record Kind(String kind, Reply reply) implements Answerer {
+    private record Kind<Q extends Record>(Class<Q> type, Reply<Q> reply) implements Answerer {
         @Override
-        public byte[] answer(Asker asker, byte[] question) throws FsException, IOException {
-            Messages.Writing answer;
+        public String kind() {
+            return Messages.kind(type);
+        }
+
+        @Override
+        public byte[] answer(Asker asker, byte[] bytes) throws FsException, IOException {
+            Q question;
             try {
-                answer = reply.to(asker, new Messages.In(question));
+                question = Messages.decode(type, bytes);
             } catch (IOException e) {
                 throw new Refusal(Errno.EINVAL, "the archive agent cannot read the question");
             }
-            return Messages.of(answer);
+            return Messages.encode(reply.to(asker, question));
         }
+    }
+
+    @FunctionalInterface
+    private interface StateUse<T> {
+        T with(OpenState state) throws FsException, IOException;
     }
 
     @FunctionalInterface
@@ -114,25 +128,25 @@ public final class HistoryAnswers {
 
     List<Answerer> answerers() {
         return List.of(
-                new Kind(Messages.LOG, this::log),
-                new Kind(Messages.FIND, this::find),
-                new Kind(Messages.LIST, this::list),
-                new Kind(Messages.READ, this::read),
-                new Kind(Messages.DELETED, this::deleted),
-                new Kind(Messages.BEGIN, (_, _) -> this::writeHistoryBegin));
+                new Kind<>(Log.class, this::log),
+                new Kind<>(Find.class, this::find),
+                new Kind<>(Entries.class, (asker, q) -> inState(asker, q.state(), state -> state.list(q))),
+                new Kind<>(Contents.class, (asker, q) -> inState(asker, q.state(), state -> state.read(q))),
+                new Kind<>(Deleted.class, this::deleted),
+                new Kind<>(Begin.class, (_, _) -> historyBegin()));
     }
 
     /** Returns the catalogs that have states of the volume's past, the newest first. */
-    private List<Found> catalogs(List<IOException> failures) throws FsException {
-        List<Found> found = new ArrayList<>();
+    private List<Copy> catalogs(List<IOException> failures) throws FsException {
+        List<Copy> found = new ArrayList<>();
         Set<Long> absent = new HashSet<>();
         stores.missing().forEach(store -> absent.add(store.id()));
         stores.all().forEach(store -> absent.add(store.id()));
         for (ArchiveStore store : stores.answering()) {
             try {
                 ObjectStorage storage = store.catalogStorage();
-                Catalog catalog = catalogs.computeIfAbsent(storage, _ -> Catalog.remembering(storage, clock));
-                found.add(new Found(store, catalog, own.of(store, catalog)));
+                Catalog catalog = catalogs.computeIfAbsent(storage, _ -> Catalog.remembering(storage, clock, true));
+                found.add(new Copy(store, catalog, own.of(store, catalog)));
                 absent.remove(store.id());
             } catch (IOException e) {
                 failures.add(failure(store.location(), e));
@@ -143,14 +157,14 @@ public final class HistoryAnswers {
         }
         away = absent;
         found.removeIf(one -> one.states.isEmpty());
-        found.sort(Comparator.comparingLong((Found one) -> one.states.getLast().seq())
+        found.sort(Comparator.comparingLong((Copy one) -> one.states.getLast().seq())
                 .reversed()
                 .thenComparingInt(one -> -one.states.size())
                 .thenComparing(one -> one.store.storage().isRemote()));
         return found;
     }
 
-    private <T> @Nullable T with(Found found, CatalogUse<T> use) throws FsException, IOException {
+    private <T> @Nullable T with(Copy found, CatalogUse<T> use) throws FsException, IOException {
         try {
             return use.with(found.catalog, found.states);
         } catch (DamagedObjectException e) {
@@ -172,7 +186,7 @@ public final class HistoryAnswers {
     private <T> @Nullable T firstResult(CatalogUse<T> use) throws FsException, IOException {
         List<IOException> failures = new ArrayList<>();
         Set<CatalogState> searched = new HashSet<>();
-        for (Found found : catalogs(failures)) {
+        for (Copy found : catalogs(failures)) {
             if (searched.containsAll(found.states)) {
                 continue;
             }
@@ -195,120 +209,114 @@ public final class HistoryAnswers {
         throw new Refusal(Errno.EOPNOTSUPP, "the archive has no catalog of this volume yet: ask the administrator");
     }
 
-    private Messages.Writing log(Asker asker, Messages.In question) throws FsException, IOException {
-        AskedPath path = new AskedPath(asker, question.names());
-        long after = question.readLong();
-        return answer -> log(path, after, answer);
-    }
-
-    private void log(AskedPath path, long after, Messages.Out answer) throws FsException, IOException {
+    private Moments log(Asker asker, Log question) throws FsException, IOException {
         List<PathHistory.Moment> moments = firstResult((catalog, states) -> {
-            List<PathHistory.Moment> found =
-                    new PathHistory(catalog, path, ContentsChoice::stored).page(states, after, Messages.MAX_MOMENTS);
+            List<PathHistory.Moment> found = new PathHistory(
+                            catalog, new AskedPath(asker, question.names()), ContentsChoice::stored)
+                    .page(states, question.afterSeq(), HistoryQuestions.MAX_MOMENTS);
             return found.isEmpty() ? null : found;
         });
-        answer.moments(moments == null ? List.of() : moments);
+        return new Moments(moments == null ? List.of() : moments);
     }
 
     /**
-     * Writes the Unix time at which the current history began, or 0 if the catalog has no earlier history. The answer
+     * Returns the Unix time at which the current history began, or 0 if the catalog has no earlier history. The answer
      * is the same for all users and paths, so it reveals nothing about any file.
      */
-    private void writeHistoryBegin(Messages.Out answer) throws FsException, IOException {
+    private long historyBegin() throws FsException, IOException {
         Long seconds =
                 firstResult((catalog, states) -> catalog.states().stream().anyMatch(states.getFirst()::follows)
                         ? states.getFirst().unixSeconds()
                         : null);
-        answer.writeLong(seconds == null ? 0 : seconds);
+        return seconds == null ? 0 : seconds;
     }
 
-    private Messages.Writing deleted(Asker asker, Messages.In question) throws FsException, IOException {
-        List<byte[]> names = question.names();
-        long searchedIno = question.readLong();
-        List<Long> positions = question.positions();
-        return answer -> {
-            DeletedPage found = Objects.requireNonNull(firstResult((catalog, states) -> new DeletedSearch(
-                            new StateRow(catalog, states),
-                            asker,
-                            names,
-                            searchedIno,
-                            present,
-                            DeletedSearch.Limits.USUAL)
-                    .page(positions)));
-            answer.deleted(found.files());
-            answer.positions(found.next());
+    private DeletedPage deleted(Asker asker, Deleted question) throws FsException, IOException {
+        return Objects.requireNonNull(firstResult((catalog, states) -> new DeletedSearch(
+                        new StateRow(catalog, states),
+                        asker,
+                        question.names(),
+                        question.searchedIno(),
+                        present,
+                        DeletedSearch.Limits.USUAL)
+                .page(question.from())));
+    }
+
+    /** Why a search has passed over a file of the asker. The first that applies is told. */
+    private enum PassedOver {
+        STORE_AWAY(
+                Errno.ENODATA,
+                "it was archived, but only into a store that is away or was given up: ask the administrator"),
+        THINNED(
+                Errno.ENOENT,
+                "it had a later name or version, and prune has kept it only under its last name: see 'scoutfs archive"
+                        + " ls --deleted'"),
+        NOT_ARCHIVED(Errno.ENODATA, "the archive has its name, but its contents were not archived yet");
+
+        private final Errno errno;
+        private final String text;
+
+        PassedOver(Errno errno, String text) {
+            this.errno = errno;
+            this.text = text;
+        }
+    }
+
+    private Found find(Asker asker, Find question) throws FsException, IOException {
+        AskedPath path = new AskedPath(asker, question.names());
+        Set<PassedOver> reasons = EnumSet.noneOf(PassedOver.class);
+        PathHistory.Wanted wanted = (ino, inode) -> {
+            if (OpenState.isDevice(inode) || question.listing()) {
+                return !OpenState.isDevice(inode);
+            }
+            boolean hasCopy = ContentsChoice.exact(stores, ino, inode) != null;
+            boolean archived = ContentsChoice.stored(ino, inode) == PathHistory.Stored.ARCHIVED;
+            // A file with a copy is passed over only in a thinned state that does not keep it.
+            reasons.add(hasCopy ? PassedOver.THINNED : archived ? PassedOver.STORE_AWAY : PassedOver.NOT_ARCHIVED);
+            return hasCopy;
         };
-    }
-
-    private Messages.Writing find(Asker asker, Messages.In question) throws FsException, IOException {
-        List<byte[]> names = question.names();
-        long latestSeconds = question.readLong();
-        return answer -> find(asker, names, latestSeconds, answer);
-    }
-
-    private void find(Asker asker, List<byte[]> names, long latestSeconds, Messages.Out answer)
-            throws FsException, IOException {
-        AskedPath path = new AskedPath(asker, names);
-        boolean[] seen = {false};
-        boolean[] archived = {false};
-        boolean[] thinned = {false};
-        byte[] found = firstResult((catalog, states) -> {
-            CatalogState state = new PathHistory(catalog, path, ContentsChoice::stored)
-                    .last(
-                            states.stream()
-                                    .filter(s -> s.unixSeconds() <= latestSeconds)
-                                    .toList(),
-                            (ino, inode) -> {
-                                if (OpenState.isDevice(inode)) {
-                                    return false;
-                                }
-                                boolean hasCopy = ContentsChoice.exact(stores, ino, inode) != null;
-                                seen[0] = true;
-                                archived[0] |=
-                                        !hasCopy && ContentsChoice.stored(ino, inode) == PathHistory.Stored.ARCHIVED;
-                                // A file with a copy is passed over only in a thinned state that does not keep it.
-                                thinned[0] |= hasCopy;
-                                return hasCopy;
-                            });
-            return state == null
-                    ? null
-                    : Messages.of(out -> {
-                        out.state(state);
-                        out.files(filesOnPath(asker, path, Math.max(1, names.size()), catalog.lookup(state)));
-                    });
+        Found found = firstResult((catalog, states) -> {
+            CatalogState state =
+                    new PathHistory(catalog, path, ContentsChoice::stored).last(searched(states, question), wanted);
+            int count = Math.max(1, question.names().size());
+            return state == null ? null : new Found(state, filesOnPath(asker, path, count, catalog.lookup(state)));
         });
-        if (found == null && archived[0]) {
-            throw new Refusal(
-                    Errno.ENODATA,
-                    "it was archived, but only into a store that is away or was given up: ask the administrator");
-        }
-        if (found == null && thinned[0]) {
-            throw new Refusal(
-                    Errno.ENOENT,
-                    "it had a later name or version, and prune has kept it only under its last name: see 'scoutfs"
-                            + " archive deleted'");
-        }
         if (found == null) {
-            throw seen[0]
-                    ? new Refusal(Errno.ENODATA, "the archive has its name, but its contents were not archived yet")
-                    : OpenState.notFound();
+            throw reasons.stream()
+                    .findFirst()
+                    .map(why -> new Refusal(why.errno, why.text))
+                    .orElseGet(OpenState::notFound);
         }
-        answer.write(found);
+        return found;
+    }
+
+    /** Returns the states up to the time of a question; for a listing, only those from the last whole one on. */
+    private static List<CatalogState> searched(List<CatalogState> states, Find question) {
+        List<CatalogState> searched = new ArrayList<>();
+        for (CatalogState state : states) {
+            if (state.unixSeconds() <= question.latestSeconds()) {
+                if (question.listing() && !state.thinned()) {
+                    searched.clear();
+                }
+                searched.add(state);
+            }
+        }
+        return searched;
     }
 
     /** Returns the last {@code count} files along a path, as they were in a state. */
-    private static List<EarlierFile> filesOnPath(Asker asker, AskedPath path, int count, CatalogLookup state)
+    private static List<ListedFile> filesOnPath(Asker asker, AskedPath path, int count, CatalogLookup state)
             throws FsException, IOException {
         List<Entry> entries = new ArrayList<>(List.of(CatalogLookup.ROOT));
         entries.addAll(path.entries(state));
         AskerRights rights = new AskerRights(asker);
-        List<EarlierFile> files = new ArrayList<>();
+        List<ListedFile> files = new ArrayList<>();
         long bytes = 0;
         for (Entry entry : entries.subList(entries.size() - count, entries.size())) {
             // The name of the asker's own directory is hidden, because the asker may not be allowed to list its parent.
             Entry shown = entry.ino() == asker.ino() ? new Entry(0, entry.ino(), entry.type(), new byte[0]) : entry;
             CatalogInode inode = Objects.requireNonNull(state.inode(entry.ino()));
-            files.add(EarlierFile.of(shown, rights.restorable(entry.ino(), inode), true));
+            files.add(ListedFile.of(shown, inode, rights, true));
             bytes += files.getLast().inode().encode().length;
             if (bytes > Answerer.MAX_ANSWER_BYTES) {
                 throw new Refusal(Errno.E2BIG, "the directories on its path have too many extended attributes");
@@ -353,42 +361,11 @@ public final class HistoryAnswers {
                 "the state of the catalog is in no store that answers: repeat the command to use another store");
     }
 
-    private Messages.Writing list(Asker asker, Messages.In question) throws FsException, IOException {
-        OpenStates.Key key = new OpenStates.Key(asker, question.state());
-        List<Step> steps = question.steps();
-        long position = question.readLong();
-        return answer -> list(key, steps, position, answer);
-    }
-
-    private void list(OpenStates.Key key, List<Step> steps, long position, Messages.Out answer)
-            throws FsException, IOException {
+    private <T> T inState(Asker asker, CatalogState asked, StateUse<T> use) throws FsException, IOException {
+        OpenStates.Key key = new OpenStates.Key(asker, asked);
         OpenState state = open(key);
         try {
-            Page page = state.list(steps, position);
-            answer.files(page.files());
-            answer.writeLong(page.next());
-        } finally {
-            open.put(key, state);
-        }
-    }
-
-    private Messages.Writing read(Asker asker, Messages.In question) throws FsException, IOException {
-        OpenStates.Key key = new OpenStates.Key(asker, question.state());
-        List<Step> steps = question.steps();
-        long offset = question.readLong();
-        return answer -> read(key, steps, offset, answer);
-    }
-
-    private void read(OpenStates.Key key, List<Step> steps, long offset, Messages.Out answer)
-            throws FsException, IOException {
-        OpenState state = open(key);
-        try {
-            Piece piece = state.read(steps, offset);
-            answer.writeInt(0);
-            answer.writeLong(piece.offset());
-            answer.bytes(piece.bytes());
-        } catch (ColdObjectException e) {
-            answer.writeInt(e.name().hashCode() | 1);
+            return use.with(state);
         } finally {
             open.put(key, state);
         }

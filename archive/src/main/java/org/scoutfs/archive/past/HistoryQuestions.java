@@ -6,11 +6,14 @@ import java.util.function.Consumer;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
-import org.scoutfs.archive.past.EarlierFile.Step;
+import org.scoutfs.archive.past.ListedFile.Step;
 import org.scoutfs.error.FsException;
 
 /** Lets a command ask the agent about the past of the files below one directory. Not thread-safe. */
 public final class HistoryQuestions {
+    /** The maximum number of changes of a path in one answer. After a full answer, the command asks again. */
+    static final int MAX_MOMENTS = 1000;
+
     private final Agent agent;
 
     /** Sends the agent a question about the past of one fixed directory, and returns the answer. */
@@ -24,14 +27,14 @@ public final class HistoryQuestions {
      *
      * @param way one file for each name of the path; for an empty path, the directory itself
      */
-    public record Found(CatalogState state, List<EarlierFile> way) {}
+    public record Found(CatalogState state, List<ListedFile> way) {}
 
     /**
      * One page of a directory listing.
      *
      * @param next the position at which the next page begins; -1 at the end
      */
-    public record Page(List<EarlierFile> files, long next) {}
+    public record Page(List<ListedFile> files, long next) {}
 
     /**
      * One page of deleted files. Even a page that is not the last may have no files.
@@ -43,16 +46,32 @@ public final class HistoryQuestions {
     /**
      * A piece of a file's contents. It begins at the requested offset, or after the hole that is there. It is empty
      * only at the end of the file.
+     *
+     * @param cold 0, or a number that tells the cold object which has the piece from others
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    public record Piece(long offset, byte[] bytes) {}
+    public record Piece(long offset, byte[] bytes, int cold) {}
+
+    record Log(List<byte[]> names, long afterSeq) {}
+
+    record Moments(List<PathHistory.Moment> page) {}
+
+    record Find(List<byte[]> names, long latestSeconds, boolean listing) {}
+
+    record Deleted(List<byte[]> names, long searchedIno, List<Long> from) {}
+
+    record Begin() {}
+
+    record Entries(CatalogState state, List<Step> directory, long position, boolean withContents) {}
+
+    record Contents(CatalogState state, List<Step> file, long offset) {}
 
     public HistoryQuestions(Agent agent) {
         this.agent = agent;
     }
 
-    private Messages.In ask(String kind, Messages.Writing question) throws FsException, IOException {
-        return new Messages.In(agent.ask(kind, Messages.of(question)));
+    private <A> A ask(Record question, Class<A> answer) throws FsException, IOException {
+        return Messages.decode(answer, agent.ask(Messages.kind(question.getClass()), Messages.encode(question)));
     }
 
     /**
@@ -62,21 +81,13 @@ public final class HistoryQuestions {
      */
     public boolean log(List<byte[]> names, Consumer<PathHistory.Moment> to) throws FsException, IOException {
         for (long after = -1; ; ) {
-            List<PathHistory.Moment> page = logAfter(names, after);
+            List<PathHistory.Moment> page = ask(new Log(names, after), Moments.class).page;
             page.forEach(to);
-            if (page.size() < Messages.MAX_MOMENTS) {
+            if (page.size() < MAX_MOMENTS) {
                 return after >= 0 || !page.isEmpty();
             }
             after = page.getLast().state().seq();
         }
-    }
-
-    private List<PathHistory.Moment> logAfter(List<byte[]> names, long seq) throws FsException, IOException {
-        return ask(Messages.LOG, out -> {
-                    out.names(names);
-                    out.writeLong(seq);
-                })
-                .moments();
     }
 
     /**
@@ -85,11 +96,12 @@ public final class HistoryQuestions {
      * @throws FsException ENOENT if no state has the path, ENODATA if no state has the contents
      */
     public Found find(List<byte[]> names, long latestSeconds) throws FsException, IOException {
-        Messages.In answer = ask(Messages.FIND, out -> {
-            out.names(names);
-            out.writeLong(latestSeconds);
-        });
-        return new Found(answer.state(), answer.files());
+        return ask(new Find(names, latestSeconds, false), Found.class);
+    }
+
+    /** Finds a path like {@link #find}, but only in the state of that time, and with or without contents. */
+    public Found findListed(List<byte[]> names, long seconds) throws FsException, IOException {
+        return ask(new Find(names, seconds, true), Found.class);
     }
 
     /**
@@ -99,12 +111,7 @@ public final class HistoryQuestions {
      * @param from the positions from the previous page; empty for the first page
      */
     public DeletedPage deleted(List<byte[]> names, long searchedIno, List<Long> from) throws FsException, IOException {
-        Messages.In answer = ask(Messages.DELETED, out -> {
-            out.names(names);
-            out.writeLong(searchedIno);
-            out.positions(from);
-        });
-        return new DeletedPage(answer.deleted(), answer.positions());
+        return ask(new Deleted(names, searchedIno, from), DeletedPage.class);
     }
 
     /**
@@ -112,17 +119,18 @@ public final class HistoryQuestions {
      * states; else 0. The agent shows nothing of the earlier states.
      */
     public long historyBegin() throws FsException, IOException {
-        return ask(Messages.BEGIN, _ -> {}).readLong();
+        return ask(new Begin(), Long.class);
     }
 
     /**
      * Returns one page of the entries that a directory had in a state.
      *
      * @param position where the page begins; 0 for the first page
+     * @param withContents whether small files may come with their contents
      */
-    public Page list(CatalogState state, List<Step> directory, long position) throws FsException, IOException {
-        Messages.In answer = askAt(Messages.LIST, state, directory, position);
-        return new Page(answer.files(), answer.readLong());
+    public Page list(CatalogState state, List<Step> directory, long position, boolean withContents)
+            throws FsException, IOException {
+        return ask(new Entries(state, directory, position, withContents), Page.class);
     }
 
     /**
@@ -132,20 +140,10 @@ public final class HistoryQuestions {
      *     name in the exception only serves to distinguish objects
      */
     public Piece read(CatalogState state, List<Step> file, long offset) throws FsException, IOException {
-        Messages.In answer = askAt(Messages.READ, state, file, offset);
-        int cold = answer.readInt();
-        if (cold != 0) {
-            throw new ColdObjectException(Integer.toHexString(cold), 0, 0);
+        Piece piece = ask(new Contents(state, file, offset), Piece.class);
+        if (piece.cold != 0) {
+            throw new ColdObjectException(Integer.toHexString(piece.cold), 0, 0);
         }
-        return new Piece(answer.readLong(), answer.bytes());
-    }
-
-    private Messages.In askAt(String kind, CatalogState state, List<Step> steps, long from)
-            throws FsException, IOException {
-        return ask(kind, out -> {
-            out.state(state);
-            out.steps(steps);
-            out.writeLong(from);
-        });
+        return piece;
     }
 }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.past.ContentsChoice.Choice;
-import org.scoutfs.archive.past.EarlierFile.Step;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
 import org.scoutfs.archive.past.HistoryQuestions.Piece;
+import org.scoutfs.archive.past.ListedFile.Step;
 import org.scoutfs.archive.store.BatchReader;
 import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyReader;
@@ -100,7 +100,8 @@ final class OpenState implements AutoCloseable {
         return type == Modes.S_IFBLK || type == Modes.S_IFCHR;
     }
 
-    Page list(List<Step> steps, long position) throws FsException, IOException {
+    Page list(HistoryQuestions.Entries question) throws FsException, IOException {
+        List<Step> steps = question.directory();
         Reached directory = reach(steps);
         if (!rights.mayList(directory.inode)) {
             throw rights.owns(directory.inode)
@@ -108,9 +109,9 @@ final class OpenState implements AutoCloseable {
                     : notFound();
         }
         List<byte[]> way = names(steps);
-        List<EarlierFile> files = new ArrayList<>();
+        List<ListedFile> files = new ArrayList<>();
         SequencedMap<Integer, BatchReader.Item> small = new LinkedHashMap<>();
-        CatalogLookup.Cursor cursor = lookup.cursor(directory.ino, position);
+        CatalogLookup.Cursor cursor = lookup.cursor(directory.ino, question.position());
         Entry entry = cursor.next();
         long bytes = 0;
         for (int n = 0; entry != null && n < PAGE_ENTRIES && bytes < PAGE_BYTES; n++, entry = cursor.next()) {
@@ -122,12 +123,15 @@ final class OpenState implements AutoCloseable {
                 continue;
             }
             Choice exact = ContentsChoice.exact(stores, entry.ino(), inode);
-            BatchReader.Item item = exact == null || inode.item().size() > SMALL_BYTES ? null : StoredBytes.item(exact);
+            BatchReader.Item item =
+                    exact == null || !question.withContents() || inode.item().size() > SMALL_BYTES
+                            ? null
+                            : StoredBytes.item(exact);
             if (item != null && item.copies().stream().anyMatch(copy -> Neighbours.isPacked(copy.location()))) {
                 small.put(files.size(), item);
                 bytes += inode.item().size();
             }
-            files.add(EarlierFile.of(entry, rights.restorable(entry.ino(), inode), exact != null));
+            files.add(ListedFile.of(entry, inode, rights, exact != null));
             bytes += files.getLast().inode().encode().length + entry.name().length;
         }
         addContents(small, files);
@@ -140,8 +144,7 @@ final class OpenState implements AutoCloseable {
      *
      * @param small the files to read, by their index in the listing
      */
-    private void addContents(SequencedMap<Integer, BatchReader.Item> small, List<EarlierFile> files)
-            throws IOException {
+    private void addContents(SequencedMap<Integer, BatchReader.Item> small, List<ListedFile> files) throws IOException {
         try (BatchReader<Integer, Read> reader = BatchReader.of(stores, CopyAccess.AHEAD, small)) {
             for (int index : small.keySet()) {
                 try (CopyReader source = reader.take(index).orThrow()) {
@@ -163,12 +166,16 @@ final class OpenState implements AutoCloseable {
         }
     }
 
-    /**
-     * Reads the next piece of a file's contents, skipping a hole at the offset.
-     *
-     * @throws ColdObjectException if the contents are in cold storage; their restore has then been ordered
-     */
-    Piece read(List<Step> steps, long offset) throws FsException, IOException {
+    /** Reads the next piece of a file's contents, skipping a hole at the offset, or orders it from cold storage. */
+    Piece read(HistoryQuestions.Contents question) throws FsException, IOException {
+        try {
+            return read(question.file(), question.offset());
+        } catch (ColdObjectException e) {
+            return new Piece(0, new byte[0], e.name().hashCode() | 1);
+        }
+    }
+
+    private Piece read(List<Step> steps, long offset) throws FsException, IOException {
         Reached file = reach(steps);
         Choice exact = ContentsChoice.exact(stores, file.ino, file.inode);
         if (!rights.owns(file.inode) || exact == null || exact.copies().isEmpty() || offset < 0) {
@@ -186,7 +193,7 @@ final class OpenState implements AutoCloseable {
         if (start + count == size) {
             close();
         }
-        return new Piece(start, Arrays.copyOf(bytes, count));
+        return new Piece(start, Arrays.copyOf(bytes, count), 0);
     }
 
     @Override

@@ -82,7 +82,8 @@ public final class RestorePlan {
     /** A file that does not get the contents that it had in the state. */
     public record Listed(String path, Outcome outcome) {}
 
-    private RestorePlan(StoreSet stores, Catalog catalog, CatalogState state) throws IOException {
+    /** Creates a plan that changes nothing yet. */
+    RestorePlan(StoreSet stores, Catalog catalog, CatalogState state) throws IOException {
         this.stores = stores;
         this.state = state;
         this.lookup = catalog.lookup(state);
@@ -109,18 +110,6 @@ public final class RestorePlan {
         TemporaryFile.requireRoom(catalog.unpackedBytes(state) / TEMPORARY_SHARE, "the restore");
         RestorePlan plan = new RestorePlan(stores, catalog, state);
         plan.planVolume(progress);
-        return plan;
-    }
-
-    /**
-     * Plans the restore of one path. {@link #file} and {@link #ino} then work at and below that path.
-     *
-     * @param path the entries that {@link CatalogLookup#path} has found
-     */
-    public static RestorePlan ofPath(StoreSet stores, Catalog catalog, CatalogState state, List<Entry> path)
-            throws FsException, IOException {
-        RestorePlan plan = new RestorePlan(stores, catalog, state);
-        plan.planPath(path);
         return plan;
     }
 
@@ -208,7 +197,12 @@ public final class RestorePlan {
         return inodes;
     }
 
-    private void planPath(List<Entry> path) throws FsException, IOException {
+    /**
+     * Plans the restore of one path. {@link #file} and {@link #ino} then work at and below that path.
+     *
+     * @param path the entries that {@link CatalogLookup#path} has found
+     */
+    void planPath(List<Entry> path) throws FsException, IOException {
         TreeName top = root;
         for (Entry entry : path) {
             top = new TreeName(top, entry);

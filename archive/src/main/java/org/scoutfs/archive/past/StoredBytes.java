@@ -21,7 +21,7 @@ import org.scoutfs.catalog.CatalogInode.Run;
  * Reads the contents of a restored file from the stores. Reads fail like those of a {@link CopyReader}. A block of only
  * zeros counts as a hole, unless the state says that it was allocated. Only one thread may use it at a time.
  */
-public final class StoredBytes implements AutoCloseable {
+public final class StoredBytes implements EarlierFile.Bytes {
     private static final int BLOCK = 4096;
     private static final MemorySegment ZEROS = MemorySegment.ofArray(new byte[BLOCK]);
 
@@ -104,6 +104,7 @@ public final class StoredBytes implements AutoCloseable {
     }
 
     /** Returns the first offset at or after the given one that is not in a hole; the file's size if there is none. */
+    @Override
     public long nextData(long offset) throws IOException {
         long at = offset;
         while (at < size) {
@@ -126,6 +127,7 @@ public final class StoredBytes implements AutoCloseable {
     }
 
     /** Reads bytes from an offset, stopping before the next hole, and returns their number. */
+    @Override
     public long read(long offset, MemorySegment to) throws IOException {
         if (offset >= size) {
             return 0;

@@ -251,7 +251,7 @@ class LargeCatalogTest {
     @Test
     void aCatalogThatRemembersItsStatesListsOnlyTheNewOnes() throws Exception {
         publish(0, 1);
-        Catalog remembering = Catalog.remembering(f.store(A).storage(), v.clock());
+        Catalog remembering = Catalog.remembering(f.store(A).storage(), v.clock(), true);
         assertThat(remembering.allStates()).hasSize(1);
         publish(1, 1);
         assertThat(f.count(

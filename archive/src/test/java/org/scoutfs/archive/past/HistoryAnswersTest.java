@@ -26,12 +26,12 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.catalog.StateObjects;
 import org.scoutfs.archive.catalog.TestCatalogs;
-import org.scoutfs.archive.past.EarlierFile.Condition;
-import org.scoutfs.archive.past.EarlierFile.Step;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.past.HistoryQuestions.Found;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
 import org.scoutfs.archive.past.HistoryQuestions.Piece;
+import org.scoutfs.archive.past.ListedFile.Condition;
+import org.scoutfs.archive.past.ListedFile.Step;
 import org.scoutfs.archive.past.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.StoreSet;
@@ -136,7 +136,7 @@ class HistoryAnswersTest {
                         names(path),
                         moment -> lines.add(
                                 (moment.state().unixSeconds() - WrittenStates.TIME) / 60 + " " + moment.change()
-                                        + (moment.name() == null ? "" : " " + NameText.decode(moment.name()))));
+                                        + (moment.name().length == 0 ? "" : " " + NameText.decode(moment.name()))));
         return lines;
     }
 
@@ -146,7 +146,7 @@ class HistoryAnswersTest {
 
     private static List<Step> steps(Found found) {
         return found.way().stream()
-                .map(EarlierFile::step)
+                .map(ListedFile::step)
                 .filter(step -> step.name().length > 0)
                 .toList();
     }
@@ -161,7 +161,7 @@ class HistoryAnswersTest {
         Found found = find(administrator(), path);
         List<String> names = new ArrayList<>();
         for (long at = 0; at != -1; ) {
-            Page page = as(asker).list(found.state(), steps(found), at);
+            Page page = as(asker).list(found.state(), steps(found), at, true);
             page.files().forEach(file -> names.add(NameText.decode(file.step().name())));
             at = page.next();
         }
@@ -205,9 +205,10 @@ class HistoryAnswersTest {
     private void isHidden(Asker asker, String path) throws FsException, IOException {
         Found real = find(administrator(), path);
         assertThat(log(asker, path)).isEmpty();
+        isMissing(() -> as(asker).findListed(names(path), real.state().unixSeconds()));
         isMissing(() -> find(asker, path));
         isMissing(() -> as(asker).read(real.state(), steps(real), 0));
-        isMissing(() -> as(asker).list(real.state(), steps(real), 0));
+        isMissing(() -> as(asker).list(real.state(), steps(real), 0, true));
         assertThat(deleted(asker, path)).isEmpty();
         assertThat(deleted(asker, "")).noneMatch(line -> line.startsWith(path + " "));
     }
@@ -268,6 +269,23 @@ class HistoryAnswersTest {
     }
 
     @Test
+    void aListingTakesTheStateOfItsTimeAndHidesWhatAFindHides() throws Exception {
+        states.create("/home/f", "not archived").item.setUid(ALICE);
+        states.publish();
+        states.remove("/home/f");
+        states.publish();
+
+        assertThat(as(user(ALICE))
+                        .findListed(names("f"), WrittenStates.TIME)
+                        .way()
+                        .getLast()
+                        .stored())
+                .isEqualTo(PathHistory.Stored.NOT);
+        isMissing(() -> as(user(ALICE)).findListed(names("f"), Long.MAX_VALUE));
+        isMissing(() -> as(user(BOB)).findListed(names("f"), WrittenStates.TIME));
+    }
+
+    @Test
     void eachStateCountsWithItsOwnOwner() throws Exception {
         Node file = file("f", BOB, "his secret");
         CatalogState his = states.publish();
@@ -280,7 +298,7 @@ class HistoryAnswersTest {
         assertThatThrownBy(() -> find(user(ALICE), "f")).hasMessageContaining("not archived yet");
         isMissing(() -> as(user(ALICE)).read(his, steps, 0));
         isMissing(() -> as(user(ALICE)).read(unarchived, steps, 0));
-        assertThat(as(user(ALICE)).list(unarchived, List.of(), 0).files())
+        assertThat(as(user(ALICE)).list(unarchived, List.of(), 0, true).files())
                 .singleElement()
                 .satisfies(listed -> {
                     assertThat(listed.condition()).isEqualTo(Condition.NOT_ARCHIVED);
@@ -334,7 +352,7 @@ class HistoryAnswersTest {
         Asker walked = new Asker(ALICE, ALICE, Set.of(), false, open.ino, parents, Set.of(), List.of());
         assertThat(log(walked, "f")).isEmpty();
         isMissing(() -> find(walked, "f"));
-        isMissing(() -> as(walked).list(closed, List.of(), 0));
+        isMissing(() -> as(walked).list(closed, List.of(), 0, true));
         isMissing(() -> as(walked).read(closed, steps, 0));
         assertThat(deleted(contained, "")).containsExactly("f 0");
         assertThat(deleted(walked, "")).isEmpty();
@@ -381,7 +399,7 @@ class HistoryAnswersTest {
         isMissing(() -> find(user(ALICE), "in/f"));
         assertThat(as(before).read(outside, steps, 0).bytes()).isNotEmpty();
         isMissing(() -> as(inside).read(outside, steps, 0));
-        isMissing(() -> as(inside).list(outside, List.of(), 0));
+        isMissing(() -> as(inside).list(outside, List.of(), 0, true));
         assertThat(deleted(inside, "")).isEmpty();
         assertThat(deleted(user(ALICE), "")).isEmpty();
     }
@@ -484,7 +502,7 @@ class HistoryAnswersTest {
         CatalogInode got = find(user(ALICE), "f").way().getLast().inode();
         assertThat(got.xattrs()).map(xattr -> NameText.decode(xattr.name())).containsExactly("user.a");
         assertThat(got.item().mode()).isEqualTo(Modes.S_IFREG | 04755);
-        assertThat(got.item().gid()).isEqualTo(EarlierFile.ANY_ID);
+        assertThat(got.item().gid()).isEqualTo(ListedFile.ANY_ID);
         assertThat(list(user(ALICE), "")).containsExactly("f");
         isMissing(() -> find(user(ALICE), "device"));
     }
@@ -522,7 +540,7 @@ class HistoryAnswersTest {
         assertThat(find(user(ALICE), "sha256").way().getLast().inode().xattrs()).hasSize(1);
         assertThat(find(user(ALICE), "earlier").way().getLast().inode().xattrs())
                 .isEmpty();
-        assertThat(as(user(ALICE)).list(state, List.of(), 0).files())
+        assertThat(as(user(ALICE)).list(state, List.of(), 0, true).files())
                 .map(file -> file.inode().xattrs().size())
                 .containsExactly(1, 0);
     }
@@ -628,7 +646,7 @@ class HistoryAnswersTest {
         byte[] huge = new byte[40];
         Arrays.fill(huge, (byte) 0x7f);
         for (Answerer answerer : answerers) {
-            if (answerer.kind().equals(Messages.BEGIN)) {
+            if (answerer.kind().equals(Messages.kind(HistoryQuestions.Begin.class))) {
                 continue;
             }
             for (byte[] question : List.of(new byte[0], new byte[3], huge)) {

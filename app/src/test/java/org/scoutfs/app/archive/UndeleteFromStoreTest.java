@@ -16,23 +16,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.InProcess;
-import org.scoutfs.app.bulk.EarlierFilesCommand;
+import org.scoutfs.app.bulk.Destination;
+import org.scoutfs.app.bulk.RestoreMode;
+import org.scoutfs.app.bulk.RestoringCommand;
 import org.scoutfs.archive.AdjustableClock;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
-import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.past.ContentsChoice.Choice;
-import org.scoutfs.archive.past.RestorePlan;
-import org.scoutfs.archive.past.StoredBytes;
+import org.scoutfs.archive.past.Catalogs;
+import org.scoutfs.archive.past.EarlierFile;
+import org.scoutfs.archive.past.Past;
+import org.scoutfs.archive.past.WholePast;
 import org.scoutfs.archive.past.WrittenStates;
 import org.scoutfs.archive.past.WrittenStates.Node;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -46,8 +47,8 @@ import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
 
-/** {@code archive restore --path} from two stores. */
-class RestorePathTest {
+/** {@code archive undelete} from two stores of a lost volume. */
+class UndeleteFromStoreTest {
     private static final int PART = ArchiveStore.PART_BYTES;
 
     @TempDir
@@ -67,8 +68,9 @@ class RestorePathTest {
     }
 
     private InProcess.Result restore(String path, String... more) {
-        List<String> words = new ArrayList<>(List.of("archive", "restore", "-s", one.location(), "-s", two.location()));
-        words.addAll(List.of("--path", path, "--into", into.toString()));
+        List<String> words =
+                new ArrayList<>(List.of("archive", "undelete", "-s", one.location(), "-s", two.location()));
+        words.addAll(List.of(path, "--into", into.toString()));
         words.addAll(List.of(more));
         return InProcess.run(words.toArray(String[]::new));
     }
@@ -115,12 +117,47 @@ class RestorePathTest {
         file.xattrs.put("user.checksum.sha256", "a".repeat(64));
         file.xattrs.put("user.other", "1");
         file.xattrs.merge(one.recordName(), " earlier=" + "a".repeat(64), String::concat);
-        CatalogState state = states.publish();
+        states.publish();
 
-        RestorePlan plan = RestorePlan.ofPath(setOf(states.stores), WrittenStates.catalog(one), state, List.of());
-        assertThat(new StateFiles(plan).inode(file.ino).xattrs())
+        assertThat(find(states.stores, "file").getLast().version().inode().xattrs())
                 .map(xattr -> NameText.decode(xattr.name()))
                 .containsExactly("user.other");
+    }
+
+    @Test
+    void takesTheLastStateWithTheFileAlsoBeforeARestore() throws FsException, IOException {
+        Node file = states.create("/file", "complete");
+        file.archive(one);
+        states.publish();
+        file.write("torn").interim(two);
+        states.publish();
+        states.goBack();
+        states.publish();
+
+        assertThat(restore("/file").exitCode()).isZero();
+        assertThat(into.resolve("file")).hasContent("complete");
+        assertThat(restore("/file", "--at", "@" + (WrittenStates.TIME + 600)).exitCode())
+                .isEqualTo(RestoringCommand.KEPT);
+        assertThat(into.resolve("file")).hasContent("complete");
+
+        Files.delete(into.resolve("file"));
+        assertThat(restore("/file", "--at", "@" + (WrittenStates.TIME + 600)).out())
+                .contains("interim copy");
+        assertThat(into.resolve("file")).hasContent("torn");
+        assertThat(restore("/never").err()).contains("no state of the catalog has it");
+    }
+
+    @Test
+    void aPathOfALostVolumeIsNeverWrittenInPlace() throws FsException, IOException {
+        states.create("/file", "lost").archive(one);
+        states.publish();
+
+        InProcess.Result result = InProcess.run("archive", "undelete", "-s", one.location(), "/file");
+        assertThat(result.exitCode()).isOne();
+        assertThat(result.err()).contains("not on a mounted ScoutFS volume", "--into");
+        assertThat(restore("/file", "-p", dir.toString()).err()).contains("leave out -p");
+        assertThat(restore("/file", "--dry-run").out()).contains("would restore");
+        assertThat(into).isEmptyDirectory();
     }
 
     @Test
@@ -161,14 +198,13 @@ class RestorePathTest {
         Node file = states.create("/sparse", "").write(contents);
         file.runs = List.of(new Run(5, 2), new Run(2 * PART / 4096, 1));
         file.archive(one);
-        CatalogState state = states.publish();
+        states.publish();
 
         assertThat(restore("/sparse").exitCode()).isZero();
         assertThat(Arrays.mismatch(Files.readAllBytes(into.resolve("sparse")), contents))
                 .isEqualTo(-1);
-        Choice chosen = RestorePlan.ofPath(setOf(states.stores), WrittenStates.catalog(one), state, List.of())
-                .file(file.ino);
-        try (StoredBytes bytes = new StoredBytes(setOf(states.stores), Objects.requireNonNull(chosen))) {
+        try (EarlierFile.Bytes bytes =
+                find(states.stores, "sparse").getLast().version().contents().open()) {
             assertThat(bytes.nextData(0)).isEqualTo(5 * 4096);
             assertThat(bytes.read(5 * 4096, MemorySegment.ofArray(new byte[PART])))
                     .isEqualTo(2 * 4096);
@@ -184,7 +220,7 @@ class RestorePathTest {
         states.link("/d/link", linked);
         cold.add(states.create("/b", "cold b").archive(one).object());
         states.create("/warm", "warm").archive(one);
-        CatalogState state = states.publish();
+        states.publish();
         Set<String> ordered = new HashSet<>();
         AtomicInteger seconds = new AtomicInteger();
         HostClock clock = proxy(HostClock.class, (_, _, _) -> {
@@ -196,13 +232,19 @@ class RestorePathTest {
             return null;
         });
         ArchiveStore store = ArchiveStore.open(coldStorage(cold, ordered), 2);
-        RestorePlan plan = RestorePlan.ofPath(setOf(List.of(store)), WrittenStates.catalog(store), state, List.of());
+        Destination to = new Destination(into.toString(), new byte[0], find(List.of(store)));
+        RestoringCommand command = new RestoringCommand() {
+            @Override
+            protected void restoreAll() throws FsException {
+                restore(to, new RestoreMode(false, true, false, null, 0), clock);
+            }
+        };
         StringWriter said = new StringWriter();
 
-        int code = new CommandLine(new EarlierFilesCommand(new StateFiles(plan), new byte[0], 1, clock))
+        int code = new CommandLine(command)
                 .setOut(new PrintWriter(said))
                 .setErr(new PrintWriter(said))
-                .execute(into.toString());
+                .execute();
 
         assertThat(code).as("%s", said).isZero();
         assertThat(said.toString()).contains("waiting for 3 files in 2 objects");
@@ -229,6 +271,13 @@ class RestorePathTest {
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private static List<EarlierFile> find(List<ArchiveStore> stores, String... names) throws FsException {
+        StoreSet set = setOf(stores);
+        return new WholePast(Catalogs.of(set, _ -> {}), set, null, _ -> {})
+                .find(Arrays.stream(names).map(NameText::encode).toList(), null, Past.Purpose.UNDELETE)
+                .way();
     }
 
     private static StoreSet setOf(List<ArchiveStore> stores) {

@@ -9,7 +9,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -23,15 +22,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.archive.past.Outcome;
-import org.scoutfs.bulk.FileStat;
+import org.scoutfs.catalog.CatalogInode;
+import org.scoutfs.error.FsException;
+import org.scoutfs.format.InodeItem;
 import org.scoutfs.format.Timespec;
-import org.scoutfs.fs.Inode;
 import org.scoutfs.libc.NameText;
 import picocli.CommandLine;
 
-/** {@code archive restore --path} among the files of today. */
-class EarlierFilesCommandTest implements EarlierFiles {
+/** {@code archive undelete} and {@code rollback} among the files of today. */
+class RestoredTreeTest {
     private static final long TOP = 1;
     private static final long TEXT = 2;
     private static final long LINKED = 3;
@@ -42,7 +44,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
     @TempDir
     private Path into;
 
-    private final Map<Long, Inode> inodes = new HashMap<>();
+    private final Map<Long, CatalogInode> inodes = new HashMap<>();
     private final Map<String, Long> names =
             new TreeMap<>(Map.of("text", TEXT, "a", LINKED, "b", LINKED, "link", SYMLINK, "sub", EMPTY_DIRECTORY));
     private Path top;
@@ -68,18 +70,38 @@ class EarlierFilesCommandTest implements EarlierFiles {
         int uid = (Integer) Files.getAttribute(into, "unix:uid");
         int gid = (Integer) Files.getAttribute(into, "unix:gid");
         Timespec time = new Timespec(1_000_000_000, 0);
-        FileStat stat = new FileStat(mode, uid, gid, 0, time, time, links, size, ino, 0, 0, 0);
-        inodes.put(ino, new Inode(stat, List.of(), target, false));
+        InodeItem item = new InodeItem();
+        item.setMode(mode);
+        item.setUid(uid);
+        item.setGid(gid);
+        item.setAtime(time);
+        item.setMtime(time);
+        item.setNlink(links);
+        item.setSize(size);
+        inodes.put(ino, new CatalogInode(item, List.of(), target, null));
     }
 
     private int restore(String... options) {
-        List<String> words = new ArrayList<>(List.of(options));
-        words.add(into.toString());
+        return run(false, null, options);
+    }
+
+    private int rollBack(@Nullable Path aside) {
+        return run(true, aside == null ? null : aside.toString());
+    }
+
+    private int run(boolean force, @Nullable String aside, String... options) {
+        Destination to = new Destination(into.toString(), NameText.encode("top"), List.of(new Name("top", TOP)));
+        RestoringCommand command = new RestoringCommand() {
+            @Override
+            protected void restoreAll() throws FsException {
+                restore(to, new RestoreMode(force, true, false, aside, 0), new AdjustableClock());
+            }
+        };
         StringWriter text = new StringWriter();
-        int code = new CommandLine(new EarlierFilesCommand(this, NameText.encode("top"), TOP, new AdjustableClock()))
+        int code = new CommandLine(command)
                 .setOut(new PrintWriter(text))
                 .setErr(new PrintWriter(text))
-                .execute(words.toArray(String[]::new));
+                .execute(options);
         output = text.toString();
         return code;
     }
@@ -113,7 +135,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
     void keepsAndNamesWhatDiffers() throws IOException {
         changeAll();
 
-        assertThat(restore()).isEqualTo(EarlierFilesCommand.KEPT);
+        assertThat(restore()).isEqualTo(RestoringCommand.KEPT);
         for (String name : List.of("text", "a", "link", "sub")) {
             assertThat(output).contains("kept '" + top.resolve(name) + "': ");
         }
@@ -122,7 +144,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
         assertThat(top.resolve("b")).as("no link to the newer file").hasContent("ooo");
         assertThat(mode("sub")).isEqualTo(040700);
 
-        assertThat(restore("--json")).isEqualTo(EarlierFilesCommand.KEPT);
+        assertThat(restore("--json")).isEqualTo(RestoringCommand.KEPT);
         assertThat(output)
                 .contains("{\"path\":\"" + top + "/text\",\"result\":\"kept\",\"reason\":\"contents\"}", "\"kept\":4");
     }
@@ -131,7 +153,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
     void aRollbackNamesWhatItOverwrites() throws IOException {
         changeAll();
 
-        assertThat(restore("--force")).as(output).isZero();
+        assertThat(rollBack(null)).as(output).isZero();
         assertThat(output).contains("restored '" + top + "/text': it differs").doesNotContain(top + "/b'");
     }
 
@@ -141,13 +163,11 @@ class EarlierFilesCommandTest implements EarlierFiles {
         Files.createFile(top.resolve("later"));
 
         for (Path restored : List.of(top, top.resolve("sub"))) {
-            assertThat(restore("--force", "--move-later", restored.toString())).isEqualTo(1);
+            assertThat(rollBack(restored)).isEqualTo(1);
             assertThat(output).contains("which is restored too");
         }
         Path aside = Files.createDirectory(top.resolve("sub/aside"));
-        assertThat(restore("--force", "--move-later", aside.toString()))
-                .as(output)
-                .isZero();
+        assertThat(rollBack(aside)).as(output).isZero();
         assertThat(aside.resolve("top/later")).exists();
     }
 
@@ -156,7 +176,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
         restore();
         Files.setAttribute(top.resolve("text"), "unix:mode", 0600);
 
-        assertThat(restore()).isEqualTo(EarlierFilesCommand.KEPT);
+        assertThat(restore()).isEqualTo(RestoringCommand.KEPT);
         assertThat(mode("text")).isEqualTo(0100600);
     }
 
@@ -165,7 +185,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
         changeAll();
         Path otherName = Files.createLink(into.resolve("other"), top.resolve("text"));
 
-        assertThat(restore("--force")).as(output).isZero();
+        assertThat(rollBack(null)).as(output).isZero();
         assertThat(top.resolve("link")).hasSize(SIZE);
         assertThat(otherName).hasContent("today");
         assertThat(Files.isSameFile(top.resolve("a"), top.resolve("b"))).isTrue();
@@ -181,9 +201,9 @@ class EarlierFilesCommandTest implements EarlierFiles {
         Files.createSymbolicLink(top.resolve("sub"), top.resolve("text"));
         int before = mode("text");
 
-        assertThat(restore()).isEqualTo(EarlierFilesCommand.KEPT);
+        assertThat(restore()).isEqualTo(RestoringCommand.KEPT);
         assertThat(output).contains("kept 2 names");
-        assertThat(restore("--force")).isEqualTo(1);
+        assertThat(rollBack(null)).isEqualTo(1);
         assertThat(top.resolve("text/work")).isDirectory();
         assertThat(top.resolve("sub")).isSymbolicLink();
         assertThat(mode("text")).isEqualTo(before);
@@ -198,7 +218,7 @@ class EarlierFilesCommandTest implements EarlierFiles {
             throw new IOException("damaged");
         };
 
-        assertThat(restore("--force")).isEqualTo(1);
+        assertThat(rollBack(null)).isEqualTo(1);
         assertThat(output).contains("damaged");
         assertThat(top.resolve("text")).hasContent("today");
         assertThat(top.toFile().list()).containsExactlyInAnyOrderElementsOf(names.keySet());
@@ -232,42 +252,55 @@ class EarlierFilesCommandTest implements EarlierFiles {
         assertThat(output).contains("text': the store has only an earlier version");
         Files.writeString(top.resolve("text"), "today");
 
-        assertThat(restore("--force")).isEqualTo(1);
+        assertThat(rollBack(null)).isEqualTo(1);
         assertThat(top.resolve("text")).hasContent("today");
     }
 
-    @Override
-    public Inode inode(long ino) {
-        return Objects.requireNonNull(inodes.get(ino));
-    }
+    private final class Name implements EarlierFile, EarlierFile.Bytes {
+        private final String name;
+        private final long ino;
 
-    @Override
-    public Names names(long directory, BiPredicate<byte[], Long> wanted) {
-        Iterator<String> left = directory == TOP ? names.keySet().iterator() : Collections.emptyIterator();
-        return () -> {
-            String name = left.hasNext() ? left.next() : null;
-            return name == null ? null : new Name(NameText.encode(name), names.getOrDefault(name, 0L));
-        };
-    }
+        Name(String name, long ino) {
+            this.name = name;
+            this.ino = ino;
+        }
 
-    @Override
-    public Outcome outcome(long ino) {
-        return outdated && ino == TEXT ? Outcome.EARLIER_VERSION : Outcome.EXACT;
-    }
+        @Override
+        public byte[] name() {
+            return NameText.encode(name);
+        }
 
-    @Override
-    public Bytes open(long ino) {
-        return new Bytes() {
-            @Override
-            public long read(long offset, MemorySegment to) throws IOException {
-                if (offset + to.byteSize() == SIZE) {
-                    beforeLastRead.run();
-                }
-                return to.fill((byte) 'o').byteSize();
+        @Override
+        public Listed listed() {
+            return new Listed(ino, Objects.requireNonNull(inodes.get(ino)), PathHistory.Stored.ARCHIVED);
+        }
+
+        @Override
+        public Version version() {
+            Outcome outcome = outdated && ino == TEXT ? Outcome.EARLIER_VERSION : Outcome.EXACT;
+            return new Version(ino, listed().inode(), outcome, List.of(), () -> this);
+        }
+
+        @Override
+        public Names names(@Nullable BiPredicate<byte[], Long> wanted) {
+            Iterator<String> left = ino == TOP ? names.keySet().iterator() : Collections.emptyIterator();
+            return () -> {
+                String next = left.hasNext() ? left.next() : null;
+                return next == null ? null : new Name(next, names.getOrDefault(next, 0L));
+            };
+        }
+
+        @Override
+        public long nextData(long offset) {
+            return offset;
+        }
+
+        @Override
+        public long read(long offset, MemorySegment to) throws IOException {
+            if (offset + to.byteSize() == SIZE) {
+                beforeLastRead.run();
             }
-
-            @Override
-            public void close() {}
-        };
+            return to.fill((byte) 'o').byteSize();
+        }
     }
 }

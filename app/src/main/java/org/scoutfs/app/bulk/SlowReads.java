@@ -68,7 +68,7 @@ final class SlowReads implements AutoCloseable {
             notice.accept("waits for the contents of '" + read.path + "', "
                     + TimeUnit.NANOSECONDS.toSeconds(nanos - read.sinceNanos)
                     + " s so far. If they are in an archive, its agent must run on that mount: 'scoutfs"
-                    + " archive status'");
+                    + " status --long'");
         }
     }
 

@@ -68,7 +68,7 @@ interface PresentFiles {
                     changed.addAll(volume.indexes().directoriesAbove(changed));
                     return changed;
                 } catch (FsException e) {
-                    problems.accept("cannot read the last changes, so 'deleted' takes longer: " + Reason.of(e));
+                    problems.accept("cannot read the last changes, so 'ls --deleted' takes longer: " + Reason.of(e));
                     return null;
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();

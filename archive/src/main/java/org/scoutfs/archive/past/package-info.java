@@ -1,19 +1,28 @@
 /**
- * Restores a state of the catalog as a volume, or as a tree of files. {@link org.scoutfs.archive.past.RestoreStores}
- * finds all stores, starting from one of them. A {@link org.scoutfs.archive.past.RestorePlan} says which contents each
- * file gets. {@link org.scoutfs.archive.past.VolumeFromStore} creates a volume from the plan, and
+ * Shows what a volume had earlier, and brings it back: single files and trees, or the whole volume.
+ *
+ * <h2>Files and trees</h2>
+ *
+ * <p>{@code archive log}, {@code ls}, {@code undelete} and {@code rollback} put their questions to a
+ * {@link org.scoutfs.archive.past.Past}, and get {@link org.scoutfs.archive.past.EarlierFile}s to list or copy. Root's
+ * command answers in its own process with {@link org.scoutfs.archive.past.WholePast}, which sees all histories. A user's
+ * command sends {@link org.scoutfs.archive.past.HistoryQuestions} through the mailbox, and the agent gives
+ * {@link org.scoutfs.archive.past.HistoryAnswers}. Both run the same searches. The agent only reads. The command
+ * writes, with the user's rights and quota.
+ *
+ * <h2>Volumes</h2>
+ *
+ * <p>{@link org.scoutfs.archive.past.RestoreStores} finds all stores, starting from one of them, and
+ * {@link org.scoutfs.archive.past.Catalogs} picks the newest sound state. A
+ * {@link org.scoutfs.archive.past.RestorePlan} says which contents each file gets.
+ * {@link org.scoutfs.archive.past.VolumeFromStore} creates a volume from the plan, and
  * {@link org.scoutfs.archive.past.Handover} makes that volume the owner of the stores. Only the handover writes to a
  * store, and a drill skips it.
  *
  * <p>A file whose contents are in a missing store keeps its size and its records, and stays offline. The contents that
- * a retired store had are found through the lists in its heir.
+ * a retired store had are found through the table of its heir.
  *
- * <h2>The past of users</h2>
- *
- * <p>Shows users the past of their own files, for {@code archive log}, {@code deleted} and {@code undelete} when no
- * store is given. Commands use {@link org.scoutfs.archive.past.HistoryQuestions}, and the agent uses
- * {@link org.scoutfs.archive.past.HistoryAnswers}. The agent only reads. The command writes, with the user's rights and
- * quota.
+ * <h2>What a user may see</h2>
  *
  * <p>The user who asks is the <em>asker</em>. A question is asked on a directory D, and names a path from there. A
  * state of the catalog shows a file only if:

@@ -5,11 +5,11 @@ import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.error.FsException;
 
 /**
- * Runs batches on one directory: through the daemon of a mounted volume ({@link VolumeDirectory}), by system calls
- * ({@link LocalDirectory}), or by an engine in this process.
+ * Runs batches on one directory: through the daemon of a mounted volume ({@link VolumeDirectory}), or by system calls
+ * ({@link LocalDirectory}).
  */
 @FunctionalInterface
-public interface BatchRunner {
+interface BatchRunner {
     /**
      * As {@link BulkOrder#run} does it.
      *

@@ -306,10 +306,6 @@ final class Calls implements AutoCloseable {
         checked(FTRUNCATE.call(fd, size));
     }
 
-    void mkdir(int dir, byte[] path, int mode) throws FsException {
-        checked(MKDIRAT.call(dir, text(name, path), mode));
-    }
-
     /** Returns false if the name is taken. */
     boolean mkdirIfFree(int dir, byte[] path, int mode) throws FsException {
         long result = MKDIRAT.call(dir, text(name, path), mode);

@@ -100,19 +100,9 @@ final class LocalDirectory implements BatchRunner {
 
     private int enter(BulkOrder order, int dir, byte[] name) throws FsException {
         if (order == BulkOrder.WRITE) {
-            try {
-                calls.mkdir(dir, name, PRIVATE_DIRECTORY);
-            } catch (FsException e) {
-                unlessThere(e);
-            }
+            boolean _ = calls.mkdirIfFree(dir, name, PRIVATE_DIRECTORY);
         }
         return calls.openDirectory(dir, name);
-    }
-
-    private static void unlessThere(FsException e) throws FsException {
-        if (e.errno() != Errno.EEXIST) {
-            throw e;
-        }
     }
 
     private int write(int dir, BulkEntry entry) throws FsException {
@@ -246,7 +236,9 @@ final class LocalDirectory implements BatchRunner {
             makeNew(dir, entry);
             return Outcome.DONE;
         } catch (FsException e) {
-            unlessThere(e);
+            if (e.errno() != Errno.EEXIST) {
+                throw e;
+            }
         }
         if (compare(dir, entry) == Outcome.SAME) {
             return Outcome.SAME;

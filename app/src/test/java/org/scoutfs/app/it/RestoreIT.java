@@ -127,6 +127,7 @@ class RestoreIT {
             scoutfs("archive", "run", "-p", mount.toString(), "--once");
             succeed("stage", target, mount + "/file");
             assertThat(mount.resolve("file")).hasContent("precious");
+            assertThat(succeed("ls", List.of("--deleted"), mount.toString())).doesNotContain("/file", "/later");
             assertThat(succeed("ls", List.of("--store", store), "/")).contains("  archived      later");
             volume.unmount();
         }
@@ -248,6 +249,22 @@ class RestoreIT {
         assertThat(restore(store, dir.resolve("second"), PORT + 1, "--stage"))
                 .contains("0 files are empty", "the restore has left none empty", "; the stores lack 0");
         compare(dir.resolve("second"), store, latest);
+        undeleteFromBeforeTheRestore(dir.resolve("second"));
+    }
+
+    private void undeleteFromBeforeTheRestore(Path directory) throws Exception {
+        try (TestVolume volume = TestVolume.existing(directory)) {
+            volume.mount("");
+            Path mount = volume.mountPoint();
+            Path gone = mount.resolve("a/b/f1");
+            scoutfs("archive", "run", "-p", mount.toString(), "--once");
+            assertThat(scoutfs("archive", "ls", "--deleted", mount.toString()))
+                    .contains(gone + "\n")
+                    .doesNotContain(mount + "/big\n");
+            scoutfs("archive", "undelete", gone.toString());
+            assertThat(gone).hasContent("file 1");
+            volume.unmount();
+        }
     }
 
     private ArchiveAgent agent(Path mount, String store) {

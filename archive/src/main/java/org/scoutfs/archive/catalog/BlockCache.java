@@ -1,10 +1,9 @@
 package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
-import java.io.Serial;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.scoutfs.catalog.CatalogRecord;
 
 /** Caches the most recently used blocks of segments, uncompressed. Not thread-safe. */
@@ -13,15 +12,7 @@ public final class BlockCache {
 
     private final int maxBlocks;
 
-    private final Map<BlockKey, List<CatalogRecord>> blocks = new LinkedHashMap<>(BLOCKS, 0.75f, true) {
-        @Serial
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<BlockKey, List<CatalogRecord>> eldest) {
-            return size() > maxBlocks;
-        }
-    };
+    private final SequencedMap<BlockKey, List<CatalogRecord>> blocks = new LinkedHashMap<>(BLOCKS, 0.75f, true);
 
     private record BlockKey(long segment, long position) {}
 
@@ -45,6 +36,9 @@ public final class BlockCache {
         if (block == null) {
             block = reader.read();
             blocks.put(place, block);
+            if (blocks.size() > maxBlocks) {
+                blocks.pollFirstEntry();
+            }
         }
         return block;
     }

@@ -2,7 +2,6 @@ package org.scoutfs.archive.catalog;
 
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -225,21 +224,6 @@ public final class Catalog {
         return new CatalogUpdate(this, history, base);
     }
 
-    /** Writes records as a segment. Returns null if there are none. */
-    @Nullable
-    Segment write(RecordSorter records) throws FsException, IOException {
-        return segments.write(visitor -> RecordCursor.forEach(records.sorted(), visitor), records.unpacked());
-    }
-
-    /** Publishes a new state that consists of a base state and the segments with the changes since. */
-    CatalogState publish(
-            HistoryId history, @Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
-            throws IOException {
-        List<Segment> all = new ArrayList<>(newestFirst);
-        all.addAll(base == null ? List.of() : states.segments(base));
-        return states.publish(history, base, all, seq, unixSeconds);
-    }
-
     /** Returns the numbers of the states that this copy should have, and lacks. Agents and prune may run meanwhile. */
     public SortedMap<HistoryId, BitSet> missing() throws IOException {
         ExpectedStates expected = new ExpectedStates().add(storage);
@@ -320,7 +304,7 @@ public final class Catalog {
     }
 
     /** Returns the total size of the segments that this instance has written, including those of merges. */
-    public long writtenBytes() {
+    long writtenBytes() {
         return segments.writtenBytes();
     }
 }

@@ -123,10 +123,7 @@ public final class CatalogLookup {
 
     /** Returns a cursor that starts at the first entry at or after a position in the directory. */
     public Cursor cursor(long ino, long position) throws FsException, IOException {
-        CatalogInode inode = inode(ino);
-        List<CatalogInode.Run> runs =
-                inode != null && DirentType.DIRECTORY.isOf(inode.item().mode()) ? inode.runs() : null;
-        return new Cursor(ino, runs == null ? List.of() : runs, position);
+        return new Cursor(ino, EntryParts.of(inode(ino)), position);
     }
 
     /** Iterates over the entries of a directory. */

@@ -40,7 +40,8 @@ public final class CatalogUpdate implements AutoCloseable {
 
     /** Writes the records that were added so far into the store. Returns all segments of this update, newest first. */
     List<Segment> writeSegment() throws FsException, IOException {
-        Segment segment = catalog.write(records);
+        Segment segment = catalog.storedSegments()
+                .write(visitor -> RecordCursor.forEach(records.sorted(), visitor), records.unpacked());
         if (segment != null) {
             written.addFirst(segment);
         }
@@ -78,7 +79,9 @@ public final class CatalogUpdate implements AutoCloseable {
      * same records.
      */
     CatalogState publish(@Nullable CatalogState on, long seq, long unixSeconds) throws FsException, IOException {
-        return catalog.publish(history, on, writeSegment(), seq, unixSeconds);
+        List<Segment> all = new ArrayList<>(writeSegment());
+        all.addAll(on == null ? List.of() : catalog.storedStates().segments(on));
+        return catalog.storedStates().publish(history, on, all, seq, unixSeconds);
     }
 
     /** Frees the added records. Those that were not published are lost. */

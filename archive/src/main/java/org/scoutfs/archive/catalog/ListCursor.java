@@ -1,5 +1,6 @@
 package org.scoutfs.archive.catalog;
 
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.catalog.CatalogRecord;
@@ -15,17 +16,8 @@ public final class ListCursor implements RecordCursor {
 
     /** Returns the index of the first record at or after a key, or the size of the list if there is none. */
     static int find(List<CatalogRecord> records, CatalogRecord key) {
-        int low = 0;
-        int high = records.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (RecordKeys.compare(records.get(middle), key) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        int found = Collections.binarySearch(records, key, CatalogRecord.ORDER);
+        return found >= 0 ? found : -found - 1;
     }
 
     @Override

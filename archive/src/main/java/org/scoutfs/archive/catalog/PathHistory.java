@@ -181,24 +181,41 @@ public final class PathHistory {
      * @param damaged the states to skip
      */
     public List<Moment> moments(Set<CatalogState> damaged) throws FsException, IOException {
+        return page(
+                Catalog.histories(catalog.allStates().stream()
+                        .filter(state -> !damaged.contains(state))
+                        .toList()),
+                -1,
+                Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns the next {@code count} changes of the path in some histories.
+     *
+     * @param after the seq of the state in the last moment of the previous page, which takes a single history; else -1
+     */
+    public List<Moment> page(List<List<CatalogState>> histories, long after, int count)
+            throws FsException, IOException {
         moments.clear();
-        limit = Integer.MAX_VALUE;
+        limit = count;
         Resolved last = null;
-        for (List<CatalogState> history : catalog.histories()) {
-            List<CatalogState> states = keeping(
-                    history.stream().filter(state -> !damaged.contains(state)).toList());
+        for (List<CatalogState> history : histories) {
+            List<CatalogState> states = keeping(history);
             if (states.isEmpty()) {
                 continue;
             }
-            Resolved first = resolve(states.getFirst());
+            int shown =
+                    (int) states.stream().filter(state -> state.seq() <= after).count();
+            int from = Math.max(0, shown - 1);
+            Resolved first = resolve(states.get(from));
             boolean beside = last != null && isBeside(first.state, last.state);
             if (last != null && !beside) {
                 add(last, first, false);
-            } else if (first.found) {
+            } else if (shown == 0 && first.found) {
                 addThere(first);
             }
             Resolved end = resolve(states.getLast());
-            compare(states, 0, first, states.size() - 1, end);
+            compare(states, from, first, states.size() - 1, end);
             if (beside) {
                 dropRepeats();
             }
@@ -231,28 +248,6 @@ public final class PathHistory {
                         && moment.ino == before.ino
                         && isAlike(moment.ino, moment.inode, before.inode)
                 : before.change != Change.THERE;
-    }
-
-    /**
-     * Returns the next {@code count} changes of the path, as one page of {@link #moments}.
-     *
-     * @param history the states of one history
-     * @param after the seq of the state in the last moment of the previous page; -1 for the first page
-     */
-    public List<Moment> page(List<CatalogState> history, long after, int count) throws FsException, IOException {
-        List<CatalogState> states = keeping(history);
-        if (states.isEmpty()) {
-            return List.of();
-        }
-        moments.clear();
-        limit = count;
-        int from = (int) states.stream().filter(state -> state.seq() <= after).count() - 1;
-        Resolved first = resolve(states.get(Math.max(0, from)));
-        if (from < 0 && first.found) {
-            addThere(first);
-        }
-        compare(states, Math.max(0, from), first, states.size() - 1, resolve(states.getLast()));
-        return List.copyOf(moments);
     }
 
     /**

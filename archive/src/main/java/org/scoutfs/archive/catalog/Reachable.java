@@ -7,22 +7,24 @@ import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.catalog.CatalogRecord;
 import org.scoutfs.catalog.CatalogRecord.Kind;
+import org.scoutfs.catalog.CatalogSource;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.DirentType;
 
 /**
- * Separates the records of existing inodes from leftover ones. An inode exists if a path leads to it from the root. Not
- * thread-safe.
+ * A source of records that leaves out those of inodes that no longer exist. An inode exists if a path leads to it from
+ * the root. The set of these inodes is computed once. Not thread-safe.
  *
  * <p>Directories are read in the order of their inode numbers, and other inodes are skipped. A directory that was moved
  * into one with a higher number is discovered too late for the current pass, and is read in the next. So each such move
  * along one path costs another pass.
  */
-final class Reachable {
+final class Reachable implements CatalogSource {
     private static final long ROOT = 1;
 
-    private final InodeSet inodes = new InodeSet();
-    private final InodeSet unread = new InodeSet();
+    private final Records records;
+    private InodeSet inodes = new InodeSet();
+    private boolean complete;
 
     /** Opens a cursor over all records, starting at those of a given inode. */
     @FunctionalInterface
@@ -30,19 +32,39 @@ final class Reachable {
         RecordCursor from(long ino) throws IOException;
     }
 
-    Reachable(Records records) throws FsException, IOException {
+    Reachable(Records records) {
+        this.records = records;
+    }
+
+    @Override
+    public void forEach(Visitor visitor) throws FsException, IOException {
+        if (!complete) {
+            findInodes();
+            complete = true;
+        }
+        Filter filter = new Filter();
+        RecordCursor.forEach(records.from(0), record -> {
+            if (filter.test(record)) {
+                visitor.record(record);
+            }
+        });
+    }
+
+    private void findInodes() throws FsException, IOException {
+        InodeSet unread = new InodeSet();
+        inodes = new InodeSet();
         inodes.add(ROOT);
         unread.add(ROOT);
         for (long first = ROOT; first != 0; first = unread.next(0)) {
             RecordCursor cursor = records.from(first);
             for (long ino = first; ino != 0; ino = ino == -1 ? 0 : unread.next(ino + 1)) {
                 unread.remove(ino);
-                readDirectory(cursor, ino);
+                readDirectory(cursor, ino, unread);
             }
         }
     }
 
-    private void readDirectory(RecordCursor cursor, long ino) throws FsException, IOException {
+    private void readDirectory(RecordCursor cursor, long ino, InodeSet unread) throws FsException, IOException {
         cursor.seek(RecordKeys.first(ino));
         Filter filter = new Filter();
         for (CatalogRecord record = cursor.get(); record != null && record.ino() == ino; record = cursor.get()) {
@@ -58,12 +80,8 @@ final class Reachable {
         }
     }
 
-    Filter filter() {
-        return new Filter();
-    }
-
     /** Tests whether each record belongs to something that exists. The records must be passed in key order. */
-    final class Filter {
+    private final class Filter {
         private @Nullable CatalogRecord inode;
         private @Nullable List<CatalogInode.Run> runs;
 
@@ -83,11 +101,9 @@ final class Reachable {
                 return false;
             }
             if (runs == null) {
-                List<CatalogInode.Run> found =
-                        CatalogInode.decode(inode.value()).runs();
-                runs = found == null ? List.of() : found;
+                runs = EntryParts.of(CatalogInode.decode(inode.value()));
             }
-            return runs.stream().anyMatch(run -> Long.compareUnsigned(record.part() - run.first(), run.count()) < 0);
+            return EntryParts.contains(runs, record.part());
         }
     }
 }

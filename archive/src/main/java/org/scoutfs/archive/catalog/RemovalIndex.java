@@ -49,7 +49,7 @@ public final class RemovalIndex {
     }
 
     /** Whether a directory may have lost a name in the states from {@code since} on. */
-    public boolean mayHaveLost(long directory, byte[] name, CatalogState since) throws IOException {
+    boolean mayHaveLost(long directory, byte[] name, CatalogState since) throws IOException {
         return isNoted(namePart(directory, name), since) || isNoted(namePart(directory, ANY_NAME), since);
     }
 

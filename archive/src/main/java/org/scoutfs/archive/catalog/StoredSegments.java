@@ -78,6 +78,6 @@ final class StoredSegments {
     /** Returns a source like {@link #all}, without the records of inodes that no longer exist. */
     CatalogSource existing(List<Segment> newestFirst) {
         SegmentReaders readers = new SegmentReaders(this);
-        return new ReachableSource(ino -> readers.merged(newestFirst, ino));
+        return new Reachable(ino -> readers.merged(newestFirst, ino));
     }
 }

@@ -82,14 +82,9 @@ public final class ContentsChoice {
     }
 
     /** Returns whether an attribute holds a record or an interim record, of any store. */
-    public static boolean isRecord(CatalogInode.Xattr xattr) {
+    static boolean isRecord(CatalogInode.Xattr xattr) {
         String name = NameText.decode(xattr.name());
         return name.equals(ArchiveStore.RECORD) || name.startsWith(ArchiveStore.RECORD + ".");
-    }
-
-    /** Returns whether an attribute holds an interim record, of any store. */
-    public static boolean isInterim(CatalogInode.Xattr xattr) {
-        return isRecord(xattr) && NameText.decode(xattr.name()).endsWith(".interim");
     }
 
     /** Returns what the archive has of a file's contents, according to its records for all stores. */
@@ -335,7 +330,9 @@ public final class ContentsChoice {
     }
 
     private static boolean isRecordOfContents(CatalogInode.Xattr xattr, long ino, ArchiveRecord contents) {
-        ArchiveRecord record = isInterim(xattr) ? null : ArchiveRecord.parse(NameText.decode(xattr.value()));
+        ArchiveRecord record = NameText.decode(xattr.name()).endsWith(".interim")
+                ? null
+                : ArchiveRecord.parse(NameText.decode(xattr.value()));
         return record != null && record.object().ino() == ino && isAlike(record, contents);
     }
 

@@ -213,7 +213,7 @@ public final class HistoryAnswers {
         List<PathHistory.Moment> moments = firstResult((catalog, states) -> {
             List<PathHistory.Moment> found = new PathHistory(
                             catalog, new AskedPath(asker, question.names()), ContentsChoice::stored)
-                    .page(states, question.afterSeq(), HistoryQuestions.MAX_MOMENTS);
+                    .page(List.of(states), question.afterSeq(), HistoryQuestions.MAX_MOMENTS);
             return found.isEmpty() ? null : found;
         });
         return new Moments(moments == null ? List.of() : moments);

@@ -27,7 +27,7 @@ public enum Outcome {
     }
 
     /** Returns whether the file gets contents that are readable, as far as is known. */
-    public boolean isFilled() {
+    boolean isFilled() {
         return this != DAMAGED && this != ABSENT && this != UNFILLED;
     }
 }

@@ -63,7 +63,8 @@ public final class TestCatalogs {
             for (long ino : inos) {
                 kept.add(Objects.requireNonNull(catalog.lookup(state).record(ino, CatalogRecord.Kind.INODE, 0)));
             }
-            segments.addFirst(Objects.requireNonNull(catalog.write(kept)));
+            segments.addFirst(Objects.requireNonNull(catalog.storedSegments()
+                    .write(visitor -> RecordCursor.forEach(kept.sorted(), visitor), kept.unpacked())));
         }
         CatalogState thinned = new CatalogState(
                 state.history(),

@@ -611,7 +611,7 @@ class HistoryAnswersTest {
         PathHistory history = new PathHistory(catalog, new AskedPath(user(ALICE), names("f")), ContentsChoice::stored);
         List<Long> sizes = new ArrayList<>();
         for (long after = -1; ; ) {
-            List<PathHistory.Moment> page = history.page(lastHistory(catalog), after, 3);
+            List<PathHistory.Moment> page = history.page(List.of(lastHistory(catalog)), after, 3);
             assertThat(page).hasSizeLessThanOrEqualTo(3);
             page.forEach(moment -> sizes.add(moment.inode().item().size()));
             if (page.isEmpty()) {

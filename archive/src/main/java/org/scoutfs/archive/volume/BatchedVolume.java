@@ -47,10 +47,9 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     static final int GROUP = 1024;
 
     private static final long ALL_OPS = 7;
-    private static final int ANSWER_BYTES = 1 << 20;
 
-    /** The room that is first offered for the facts of a file. Most calls ask for one file, and need no mebibyte. */
-    private static final int FACTS_BYTES = 4 << 10;
+    /** The least room that the daemon accepts for an answer of unknown length. */
+    static final int ANSWER_BYTES = 1 << 20;
 
     private static final int BATCH = 1024;
 
@@ -74,6 +73,11 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     abstract byte[] path(long ino) throws FsException;
 
     abstract VolumeUsage usage() throws FsException;
+
+    /** Returns how many bytes are first offered for the facts of this number of files. */
+    int factsRoom(int files) {
+        return ANSWER_BYTES;
+    }
 
     static Set<String> idents(Roster roster) {
         return roster.clients().keySet().stream()
@@ -131,7 +135,7 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     @Override
     public List<FileFacts> facts(List<Long> inos, boolean withLinks, Failed failed) throws FsException {
         List<FileFacts> all = new ArrayList<>();
-        int room = (int) Math.min(ANSWER_BYTES, (long) inos.size() * FACTS_BYTES);
+        int room = factsRoom(inos.size());
         for (int seen = 0; seen < inos.size(); ) {
             int first = seen;
             try (Arena arena = Arena.ofConfined()) {

@@ -194,6 +194,12 @@ public class EmbeddedVolume extends BatchedVolume {
         return vfs.archiveQueries().allocatedInos(CALLER, ino & -GROUP, GROUP);
     }
 
+    /** Most calls ask for one file, and clearing a mebibyte would take longer than they do. */
+    @Override
+    int factsRoom(int files) {
+        return (int) Math.min(ANSWER_BYTES, 4096L * files);
+    }
+
     @Override
     VolumeUsage usage() throws FsException {
         return VolumeUsage.of(vfs.details());

@@ -60,7 +60,7 @@ def job(site: Site, name: str) -> Iterator[None]:
 
 
 def prune(site: Site) -> None:
-    site.archive("prune", "--now", "--min-age=0", "--store", site.place("a"), *ENDPOINT)
+    site.archive("prune", "--now", "--min-age=0", "--store", "a")
 
 
 def age(site: Site) -> None:
@@ -100,8 +100,8 @@ def daily_jobs(site: Site) -> None:
         time.sleep(IDLE_SECONDS)
         with job(site, "idle agent"):
             time.sleep(IDLE_SECONDS)
-        with job(site, "archive status"):
-            site.archive("status")
+        with job(site, "status"):
+            site.wait(site.start("status", "--long", site.mount), 1, 2)
         with job(site, "undelete in a busy directory"):
             site.run("archive", "undelete", site.mount / "busy/deleted")
         with job(site, "log of a quiet file"):
@@ -109,21 +109,21 @@ def daily_jobs(site: Site) -> None:
         with job(site, "log in a busy directory"):
             site.run("archive", "log", site.mount / "busy/deleted")
         with job(site, "deleted at the top, first answer"):
-            deleted = site.start("archive", "deleted", site.mount, stdout=subprocess.PIPE)
+            deleted = site.start("archive", "ls", "--deleted", site.mount, stdout=subprocess.PIPE)
             assert deleted.stdout
             next(line for line in deleted.stdout if b"busy/" in line)
         with job(site, "deleted at the top, the rest"), deleted.stdout:
             deleted.stdout.read()
             site.wait(deleted)
         with job(site, "deleted where nothing is"):
-            site.run("archive", "deleted", site.mount / "all")
+            site.run("archive", "ls", "--deleted", site.mount / "all")
     with job(site, "ls of one file"):
-        site.run("archive", "ls", "--store", site.place("a"), *ENDPOINT, "/" + quiet)
-    with job(site, "restore --path of one file"):
-        site.run("archive", "restore", "--store", site.place("a"), *ENDPOINT, "--only", "--path", "/" + quiet, "--into", site.top)
+        site.run("archive", "ls", "--store", "a", site.mount / quiet)
+    with job(site, "undelete of one file"):
+        site.run("archive", "undelete", "--store", "a", "--only", site.mount / quiet, "--into", site.top)
     for name in ("daily verify, with the weekly search", "daily verify"):
         with job(site, name):
-            site.archive("verify", "--budget=4K", "--store", site.place("a"), *ENDPOINT)
+            site.archive("verify", "--budget=4K", "--store", "a")
     with job(site, "prune"):
         prune(site)
     with job(site, "prune, nothing to remove"):

@@ -91,7 +91,7 @@ measure_hosts() {
     measure archive archive
     measure release as_user "$scoutfs" archive release host0/files
     measure stage as_user "$scoutfs" archive stage host0/files
-    "$scoutfs" archive status -p host0 | grep -E '^received' | paste -s -d ' ' >&2
+    { "$scoutfs" status --long host0 || :; } | grep -oE 'receives .*' | paste -s -d ' ' >&2
 
     kill "${agents[@]}"
     wait "${agents[@]}" || true # they end with the code of the signal

@@ -141,7 +141,7 @@ if wanted fairness; then
     until (($("$scoutfs" stat -s offline_blocks "$mnt/files/0000/0000000") == 0)); do sleep 0.1; done
     behind=$(read_one 2)
     echo "one file, behind the request (ms):$behind"
-    "$scoutfs" archive status "${store[@]}" | grep '^request_' || echo "the request had ended by then"
+    { "$scoutfs" status --long "$mnt" || :; } | grep '^  requests ' || echo "the request had ended by then"
     stop_agent
 fi
 # last, since no agent is to archive these

@@ -18,7 +18,7 @@ def keep_evidence() -> None:
     """Notes what is lost with the namespaces: the state of mounts and processes."""
     script = """ps -eo pid,stat,etimes,times,wchan:24,args | sed 's/ -XX.* org.scoutfs/ /' | cut -c 1-250; cat /proc/loadavg; df -m host? directory?
                 cp -r /run/scoutfs run &
-                timeout -s KILL 10 "$0" status & timeout -s KILL 10 "$0" archive status -p host0; wait"""
+                timeout -s KILL 10 "$0" status & timeout -s KILL 10 "$0" status --long host0; wait"""
     with open("state.log", "wb") as log, contextlib.suppress(subprocess.TimeoutExpired):
         subprocess.Popen(["sh", "-c", script, SCOUTFS], stdout=log, stderr=log).wait(15)
 

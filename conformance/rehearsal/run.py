@@ -134,7 +134,7 @@ def rehearse(options: argparse.Namespace) -> None:
     first.archive("run", "--once")
     first.archive("verify", "--all")
     if options.tape:
-        run(SCOUTFS, "tape", "verify", "-p", first.path, "--all")
+        first.archive("verify", "--cartridges")
     volume.unmount_and_check()
 
     place = chance.choice((stores.directory.place, stores.bucket.place, *places))

@@ -41,7 +41,9 @@ class Archive:
         return self.cluster.hosts[0]
 
     def add_stores(self, host: SshHost) -> None:
-        known = [json.loads(line) for line in host.archive("store", "list", "--json").splitlines()]
+        # The exit codes 1 and 2 report problems. A volume that has no stores yet has no list of them.
+        status = json.loads(host.script("scoutfs status", 'scoutfs status --json "$1" || (($? < 3))', host.mount))
+        known = status["volumes"][0].get("stores", [])
         self.stores = {store["name"]: store["place"] for store in known if store["state"] == "active"}
         names = (name for name in map("store{}".format, itertools.count(1)) if all(store["name"] != name for store in known))
         for place in self.places:

@@ -67,7 +67,7 @@ class Cluster:
     def leader(self) -> SshHost:
         leaders = [host for host in self.hosts if host.fact("quorum/is_leader") == "1"]
         if len(leaders) != 1:
-            raise Finding(f"{len(leaders)} of these hosts lead: name all hosts of the volume, and see 'scoutfs mounts'")
+            raise Finding(f"{len(leaders)} of these hosts lead: name all hosts of the volume, and see 'scoutfs status'")
         return leaders[0]
 
     def addresses(self) -> dict[str, str]:

@@ -126,7 +126,7 @@ class OddNamesIT {
 
     @Test
     void theMountIsShownAsItIsCalled() throws Exception {
-        assertThat(succeeds("mounts", "meta" + ODD)).contains("/mnt" + SHOWN);
+        assertThat(run("status", "meta" + ODD).output()).contains("/mnt" + SHOWN);
         assertThat(NameText.decode(Files.readAllBytes(here.resolve(NameText.path("log" + ODD)))))
                 .contains("mounted on " + ShownText.of(NameText.of(here)) + "/mnt" + SHOWN);
     }
@@ -159,7 +159,8 @@ class OddNamesIT {
         assertThat(succeeds("get-attr-x", "--offline_blocks", file)).isEqualTo("2\n");
         succeeds(words("archive stage", where, file));
         assertThat(succeeds(words("archive verify --all", where))).contains("verified 1 objects");
-        assertThat(succeeds(words("archive status", where))).contains("mount: mnt" + SHOWN + "\n");
+        assertThat(run("status", "--long", "mnt" + ODD).output())
+                .contains("/mnt" + SHOWN + "\n", "/store" + SHOWN + "\n", " nothing ");
         assertThat(Files.readString(here.resolve(NameText.path(file)), StandardCharsets.UTF_8))
                 .isEqualTo("x".repeat(8192));
     }

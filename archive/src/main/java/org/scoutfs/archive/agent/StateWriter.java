@@ -120,16 +120,12 @@ final class StateWriter implements AutoCloseable {
         return keeper.latest();
     }
 
-    CatalogKeeper.Costs costs() {
-        return keeper.costs();
-    }
-
     /** Says why searches have to read more of the latest state than usual; empty if they do not. */
     String shortfall() {
         return removals.shortfall().isEmpty()
                 ? ""
-                : "the latest state of the catalog does not list all removed names, so 'deleted', 'log' and 'undelete'"
-                        + " take longer: " + ShownText.of(removals.shortfall());
+                : "the latest state of the catalog does not list all removed names, so 'ls --deleted', 'log' and"
+                        + " 'undelete' take longer: " + ShownText.of(removals.shortfall());
     }
 
     /** Says how far a state that builds on no other has got; empty if none is being read. */

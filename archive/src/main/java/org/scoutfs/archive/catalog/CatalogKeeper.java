@@ -52,7 +52,6 @@ public final class CatalogKeeper implements AutoCloseable {
     /** The same for the segments above those of a running merge. */
     private volatile @Nullable CatalogState needsNoMergeBeside;
 
-    private volatile Costs costs = Costs.NONE;
     private @Nullable CatalogUpdate open;
     private @Nullable CatalogRecord superBlock;
 
@@ -75,18 +74,6 @@ public final class CatalogKeeper implements AutoCloseable {
     private boolean changed;
     private long seq;
     private long records;
-    private long nanos;
-
-    /**
-     * What keeping the catalog has cost since the keeper was created.
-     *
-     * @param records the number of records written
-     * @param bytes the bytes written to the store, including those of merges
-     * @param nanos the time that updates took to read the volume and write to the store
-     */
-    public record Costs(long records, long bytes, long nanos) {
-        public static final Costs NONE = new Costs(0, 0, 0);
-    }
 
     /** @param base the state to build on; null if the first one has to be written in full */
     public CatalogKeeper(
@@ -106,9 +93,9 @@ public final class CatalogKeeper implements AutoCloseable {
         this.removals = removals;
     }
 
-    /** Returns the costs so far. Any thread may call it. */
-    public Costs costs() {
-        return costs;
+    /** Returns the number of records that it has written. */
+    long writtenRecords() {
+        return records;
     }
 
     /** Returns the state that the next one builds on, or null if it is not known. Any thread may call it. */
@@ -166,34 +153,29 @@ public final class CatalogKeeper implements AutoCloseable {
 
     /** Reads the volume's changes. It may be called repeatedly, and goes on with what was already read. */
     public Read read() throws FsException, IOException {
-        long start = clock.nanoTime();
-        try {
-            CatalogUpdate update = open == null ? begin() : open;
-            for (int i = 0; i < READS; i++) {
-                readSeconds = clock.wallTime().seconds();
-                CatalogUpdate to = update;
-                CatalogSource.Visitor visitor = record -> addRecord(to, record);
-                CommittedCatalog.Progress progress;
-                if (latest == null && seq == 0) {
-                    // A read that begins again may drop the segments that the one before has written.
-                    digests.clear();
-                    progress = first.read(to, visitor);
-                } else {
-                    progress = changes.read(seq, visitor);
-                }
-                if (Long.compareUnsigned(progress.seq(), seq) < 0) {
-                    return Read.WENT_BACK;
-                }
-                seq = progress.seq();
-                if (progress.complete()) {
-                    return changed ? Read.CHANGED : Read.UNCHANGED;
-                }
+
+        CatalogUpdate update = open == null ? begin() : open;
+        for (int i = 0; i < READS; i++) {
+            readSeconds = clock.wallTime().seconds();
+            CatalogUpdate to = update;
+            CatalogSource.Visitor visitor = record -> addRecord(to, record);
+            CommittedCatalog.Progress progress;
+            if (latest == null && seq == 0) {
+                // A read that begins again may drop the segments that the one before has written.
+                digests.clear();
+                progress = first.read(to, visitor);
+            } else {
+                progress = changes.read(seq, visitor);
             }
-            return Read.INCOMPLETE;
-        } finally {
-            // The costs change only with a state, or else an idle agent would write its status for each read.
-            nanos += clock.nanoTime() - start;
+            if (Long.compareUnsigned(progress.seq(), seq) < 0) {
+                return Read.WENT_BACK;
+            }
+            seq = progress.seq();
+            if (progress.complete()) {
+                return changed ? Read.CHANGED : Read.UNCHANGED;
+            }
         }
+        return Read.INCOMPLETE;
     }
 
     /** Replaces a record that {@link #read} has found, before the state is published. */
@@ -203,20 +185,11 @@ public final class CatalogKeeper implements AutoCloseable {
 
     /** Publishes what was read as a new state. */
     public CatalogState publish() throws FsException, IOException {
-        long start = clock.nanoTime();
-        try {
-            CatalogState published = publish(new Earlier(Objects.requireNonNull(open), superBlock, seq, readSeconds));
-            open = null;
-            changed = false;
-            return published;
-        } finally {
-            updateCosts(start);
-        }
-    }
 
-    private void updateCosts(long startNanos) {
-        nanos += clock.nanoTime() - startNanos;
-        costs = new Costs(records, catalog.writtenBytes(), nanos);
+        CatalogState published = publish(new Earlier(Objects.requireNonNull(open), superBlock, seq, readSeconds));
+        open = null;
+        changed = false;
+        return published;
     }
 
     private CatalogUpdate begin() throws FsException, IOException {

@@ -62,7 +62,7 @@ class CatalogKeeperTest {
             assertThat(TestCatalogs.update(keeper)).isNotNull();
             check(volume);
 
-            assertThat(keeper.costs().bytes()).isPositive();
+            assertThat(keeper.writtenRecords()).isPositive();
         }
     }
 
@@ -105,14 +105,14 @@ class CatalogKeeperTest {
             given.add(new CatalogRecord(2, Kind.ENTRIES, 0, new byte[10]));
             given.add(new CatalogRecord(2, Kind.ENTRIES, 1, new byte[10]));
             assertThat(TestCatalogs.update(keeper)).isNotNull();
-            assertThat(keeper.costs().records()).isEqualTo(2);
+            assertThat(keeper.writtenRecords()).isEqualTo(2);
             given.set(0, new CatalogRecord(0, Kind.VOLUME, 0, new byte[] {1}));
             assertThat(TestCatalogs.update(keeper))
                     .as("only the super block is another one")
                     .isNull();
             given.set(2, new CatalogRecord(2, Kind.ENTRIES, 1, new byte[11]));
             assertThat(TestCatalogs.update(keeper)).isNotNull();
-            assertThat(keeper.costs().records()).isEqualTo(3);
+            assertThat(keeper.writtenRecords()).isEqualTo(3);
         }
     }
 

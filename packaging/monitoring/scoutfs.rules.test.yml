@@ -124,7 +124,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: the store has missed a restore, and gets no copies"
-              description: "Run 'scoutfs archive adopt -p MOUNT', and restart the agents."
+              description: "Run 'scoutfs archive store accept -p MOUNT NAME', and restart the agents."
 
   - name: what an administrator has to know within 15 s, with looks every few seconds
     interval: 5s
@@ -171,7 +171,7 @@ tests:
           - exp_labels: {severity: warning, fsid: "1"}
             exp_annotations:
               summary: "Volume 1: not all quorum slots are mounted: a host has died or has unmounted (only 2)"
-              description: "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with half of them missing everything waits."
+              description: "'scoutfs status --long' shows the slots. Check the missing host and mount the volume there again: with half of them missing everything waits."
       - alertname: ScoutfsFileLocksLocal
         eval_time: 50s
       - alertname: ScoutfsFileLocksLocal
@@ -189,7 +189,7 @@ tests:
           - exp_labels: {severity: warning, trouble: waits_refused, mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: programs got input/output errors in the last hour, because too many calls waited for the archive"
-              description: "Repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read them, and run 'scoutfs archive status -p MOUNT' to see why the archive is slow."
+              description: "Repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read them, and run 'scoutfs status --long MOUNT' to see why the archive is slow."
       - alertname: ScoutfsVolumeOpen
         eval_time: 50s
       - alertname: ScoutfsVolumeOpen
@@ -198,7 +198,7 @@ tests:
           - exp_labels: {severity: warning, fsid: "1"}
             exp_annotations:
               summary: "Volume 1: the volume is open: anybody who reaches its ports, also a local user, can destroy it"
-              description: "Unmount it everywhere and run 'scoutfs secure on -F META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
+              description: "Unmount it everywhere and run 'scoutfs secure on -F META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure off -p MOUNT'."
       - alertname: ScoutfsFileLocksRefused
         eval_time: 50s
       - alertname: ScoutfsFileLocksRefused
@@ -225,7 +225,7 @@ tests:
           - exp_labels: {severity: warning, store: /tape}
             exp_annotations:
               summary: "/tape: no agent archives into this store"
-              description: "Start it: systemctl restart 'scoutfs-archive@*'; its log says why it has ended."
+              description: "Start it: systemctl restart 'scoutfs@*'; its log says why it has ended."
 
   - name: a planned change of leaders takes a moment, the loss of one some seconds, a lost majority lasts
     interval: 15s
@@ -241,7 +241,7 @@ tests:
           - exp_labels: {severity: critical, fsid: "1", mountpoint: /mnt/a, instance: "a:1"}
             exp_annotations:
               summary: "/mnt/a on a:1: no leader: changes, syncs and new mounts wait"
-              description: "'scoutfs quorum status' shows the members: more than half must be mounted, and reach each other and the devices."
+              description: "'scoutfs status --long' shows the members: more than half must be mounted, and reach each other and the devices."
 
   - name: a request that is answered is seen once, others come again and again from changing leaders
     interval: 15s
@@ -305,7 +305,7 @@ tests:
           - exp_labels: {severity: warning, fsid: "1", store: /tape}
             exp_annotations:
               summary: "/tape: changed files are not in the store, the first for more than 6 hours (7h 0m 0s)"
-              description: "'scoutfs archive status' and the agent's log say which files it cannot read, or whether it is too slow."
+              description: "'scoutfs status --long' and the agent's log say which files it cannot read, or whether it is too slow."
       - alertname: ScoutfsArchiveStoreDown
         eval_time: 5m
       - alertname: ScoutfsArchiveStoreDown
@@ -336,14 +336,14 @@ tests:
           - exp_labels: {severity: warning, store: /slow, instance: "a:1"}
             exp_annotations:
               summary: "/slow on a:1: examining the store has timed out"
-              description: "A timeout does not mean that the store is gone: check the load of the host, the network and the store's server. 'scoutfs archive status -p MOUNT --store STORE' waits longer."
+              description: "A timeout does not mean that the store is gone: check the load of the host, the network and the store's server. 'scoutfs status --long MOUNT' waits longer."
       - alertname: ScoutfsArchiveUnexamined
         eval_time: 3m
         exp_alerts:
           - exp_labels: {severity: warning, fsid: "1", instance: "a:1"}
             exp_annotations:
               summary: "Volume 1 on a:1: the archive was not examined"
-              description: "Run 'scoutfs archive status -p MOUNT' as root: it waits for the answer, or says what is in the way."
+              description: "Run 'scoutfs status --long MOUNT' as root: it waits for the answer, or says what is in the way."
 
   - name: a new store is filled for twenty minutes
     interval: 1m
@@ -357,7 +357,7 @@ tests:
           - exp_labels: {severity: warning, fsid: "1", store: /new}
             exp_annotations:
               summary: "/new: some released files have no copy in this store yet"
-              description: "Keep the other stores until this warning has ended, because the agent copies the files from them. 'scoutfs archive status -p MOUNT' shows what is left."
+              description: "Keep the other stores until this warning has ended, because the agent copies the files from them. 'scoutfs status --long MOUNT' shows what is left."
       - alertname: ScoutfsArchiveStoreFilling
         eval_time: 25m
 
@@ -381,7 +381,7 @@ tests:
           - exp_labels: {severity: warning, mountpoint: /b, instance: "a:1"}
             exp_annotations:
               summary: "/b on a:1: operations wait for contents from the archive (41)"
-              description: "Run 'scoutfs archive status -p MOUNT', and check that an archive agent runs on this host."
+              description: "Run 'scoutfs status --long MOUNT', and check that an archive agent runs on this host."
 
   - name: one store is verified in time, and another one is not
     interval: 10s
@@ -649,7 +649,7 @@ tests:
           - exp_labels: {severity: critical, store: /tape}
             exp_annotations:
               summary: "/tape: programs get errors, since the archive does not have released contents"
-              description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'. Then run 'scoutfs archive verify -p MOUNT --all'."
+              description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store accept'. Then run 'scoutfs archive verify -p MOUNT --all'."
       - alertname: ScoutfsArchiveLacksContents
         eval_time: 1m40s
       - alertname: ScoutfsArchiveCopiesDamaged
@@ -777,7 +777,7 @@ tests:
           - exp_labels: {severity: warning, store: /a}
             exp_annotations:
               summary: "/a: a cartridge is suspect or disabled"
-              description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run 'scoutfs tape repack --store STORE --retire BARCODE'."
+              description: "Run 'scoutfs archive verify --store STORE --cartridge BARCODE'. If that finds damage, or has found it before, run 'scoutfs tape repack --store STORE --retire BARCODE'."
       - alertname: ScoutfsCartridgeLost
         eval_time: 3m
       - alertname: ScoutfsCartridgeLost
@@ -869,7 +869,7 @@ tests:
           - exp_labels: {severity: critical, kind: majority, mountpoint: /d, instance: "a:1"}
             exp_annotations:
               summary: "/d on a:1: no leader: changes, syncs and new mounts wait"
-              description: "'scoutfs quorum status' shows the members: more than half must be mounted, and reach each other and the devices."
+              description: "'scoutfs status --long' shows the members: more than half must be mounted, and reach each other and the devices."
       - alertname: ScoutfsDeviceHangs
         eval_time: 10s
         exp_alerts:
@@ -954,7 +954,7 @@ tests:
           - exp_labels: {severity: warning, fsid: "1"}
             exp_annotations:
               summary: "Volume 1: files are not released, because the key of a store has no second copy"
-              description: "Copy the key to a place away from the hosts, and show it with 'scoutfs archive store confirm-key -p MOUNT NAME FILE'."
+              description: "Copy the key to a place away from the hosts, and show it with 'scoutfs archive store set -p MOUNT NAME --key-copy FILE'."
       - alertname: ScoutfsArchiveProtectionLost
         eval_time: 2m
         exp_alerts:
@@ -967,8 +967,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, fsid: "1"}
             exp_annotations:
-              summary: "Volume 1: files get fewer copies than before"
-              description: "Add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store accept-fewer -p MOUNT'."
+              summary: "Volume 1: files get fewer copies than wanted"
+              description: "Add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive settings -p MOUNT --min-copies N'."
       - alertname: ScoutfsDataDeviceDiffers
         eval_time: 2m
         exp_alerts:

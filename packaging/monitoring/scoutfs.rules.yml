@@ -102,7 +102,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: programs got input/output errors in the last hour, because too many calls waited for the archive"
-          description: "Repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read them, and run 'scoutfs archive status -p MOUNT' to see why the archive is slow."
+          description: "Repeat the work of these programs. Stage files with 'scoutfs archive stage' before many programs read them, and run 'scoutfs status --long MOUNT' to see why the archive is slow."
 
       - alert: ScoutfsLostChanges
         expr: scoutfs_mount_trouble{trouble="lost_changes"} == 1
@@ -172,7 +172,7 @@ groups:
           severity: warning
         annotations:
           summary: "Volume {{ $labels.fsid }}: not all quorum slots are mounted: a host has died or has unmounted (only {{ $value }})"
-          description: "'scoutfs quorum status' shows the slots. Check the missing host and mount the volume there again: with half of them missing everything waits."
+          description: "'scoutfs status --long' shows the slots. Check the missing host and mount the volume there again: with half of them missing everything waits."
 
       - alert: ScoutfsVolumeOpen
         expr: max by (fsid) (scoutfs_volume_open_unaccepted) == 1
@@ -180,7 +180,7 @@ groups:
           severity: warning
         annotations:
           summary: "Volume {{ $labels.fsid }}: the volume is open: anybody who reaches its ports, also a local user, can destroy it"
-          description: "Unmount it everywhere and run 'scoutfs secure on -F META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure accept-open -p MOUNT'."
+          description: "Unmount it everywhere and run 'scoutfs secure on -F META'. If the kernel module has to mount it, see access.md and run 'scoutfs secure off -p MOUNT'."
 
       - alert: ScoutfsHostNotHeard
         expr: scoutfs_stall_seconds{kind="contact"}
@@ -221,7 +221,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: no leader: changes, syncs and new mounts wait"
-          description: "'scoutfs quorum status' shows the members: more than half must be mounted, and reach each other and the devices."
+          description: "'scoutfs status --long' shows the members: more than half must be mounted, and reach each other and the devices."
 
       # A wait that no host holds up may be a sync of much data.
       - alert: ScoutfsProgramsWait
@@ -269,7 +269,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: changed files are not in the store, the first for more than 6 hours ({{ $value | humanizeDuration }})"
-          description: "'scoutfs archive status' and the agent's log say which files it cannot read, or whether it is too slow."
+          description: "'scoutfs status --long' and the agent's log say which files it cannot read, or whether it is too slow."
 
       # Of a store that several hosts look at, one that cannot is no sign.
       - alert: ScoutfsArchiveStopped
@@ -279,7 +279,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: no agent archives into this store"
-          description: "Start it: systemctl restart 'scoutfs-archive@*'; its log says why it has ended."
+          description: "Start it: systemctl restart 'scoutfs@*'; its log says why it has ended."
 
       - alert: ScoutfsArchiveStoreFilling
         expr: max by (fsid, store) (scoutfs_archive_lacks_released_files) == 1
@@ -288,7 +288,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: some released files have no copy in this store yet"
-          description: "Keep the other stores until this warning has ended, because the agent copies the files from them. 'scoutfs archive status -p MOUNT' shows what is left."
+          description: "Keep the other stores until this warning has ended, because the agent copies the files from them. 'scoutfs status --long MOUNT' shows what is left."
       - alert: ScoutfsArchiveTimeout
         expr: scoutfs_archive_store_timed_out == 1
         for: 2m
@@ -296,7 +296,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }} on {{ $labels.instance }}: examining the store has timed out"
-          description: "A timeout does not mean that the store is gone: check the load of the host, the network and the store's server. 'scoutfs archive status -p MOUNT --store STORE' waits longer."
+          description: "A timeout does not mean that the store is gone: check the load of the host, the network and the store's server. 'scoutfs status --long MOUNT' waits longer."
       - alert: ScoutfsArchiveUnexamined
         expr: scoutfs_volume_stores_unknown == 1
         for: 2m
@@ -304,7 +304,7 @@ groups:
           severity: warning
         annotations:
           summary: "Volume {{ $labels.fsid }} on {{ $labels.instance }}: the archive was not examined"
-          description: "Run 'scoutfs archive status -p MOUNT' as root: it waits for the answer, or says what is in the way."
+          description: "Run 'scoutfs status --long MOUNT' as root: it waits for the answer, or says what is in the way."
       - alert: ScoutfsArchiveStoreDown
         expr: scoutfs_archive_store_up == 0 unless min_over_time(scoutfs_archive_store_timed_out[2m]) == 1 unless on (store) scoutfs_archive_trouble{trouble="unadopted"} == 1
         for: 10m
@@ -346,8 +346,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Volume {{ $labels.fsid }}: files get fewer copies than before"
-          description: "Add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive store accept-fewer -p MOUNT'."
+          summary: "Volume {{ $labels.fsid }}: files get fewer copies than wanted"
+          description: "Add a store with 'scoutfs archive store add', or accept fewer copies with 'scoutfs archive settings -p MOUNT --min-copies N'."
 
       - alert: ScoutfsArchiveUndecided
         expr: max by (fsid) (scoutfs_volume_open_decisions) > 0
@@ -363,7 +363,7 @@ groups:
           severity: warning
         annotations:
           summary: "Volume {{ $labels.fsid }}: files are not released, because the key of a store has no second copy"
-          description: "Copy the key to a place away from the hosts, and show it with 'scoutfs archive store confirm-key -p MOUNT NAME FILE'."
+          description: "Copy the key to a place away from the hosts, and show it with 'scoutfs archive store set -p MOUNT NAME --key-copy FILE'."
 
       - alert: ScoutfsArchiveProtectionLost
         expr: max by (fsid) (scoutfs_volume_stores_less_protected) > 0
@@ -379,7 +379,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: the store has missed a restore, and gets no copies"
-          description: "Run 'scoutfs archive adopt -p MOUNT', and restart the agents."
+          description: "Run 'scoutfs archive store accept -p MOUNT NAME', and restart the agents."
 
       - alert: ScoutfsArchiveUnverified
         expr: max by (store) (scoutfs_archive_trouble{trouble="unverified"}) == 1
@@ -424,7 +424,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.store }}: programs get errors, since the archive does not have released contents"
-          description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store add'. Then run 'scoutfs archive verify -p MOUNT --all'."
+          description: "Put the objects back from a copy of the store, or take a lost store back with 'scoutfs archive store accept'. Then run 'scoutfs archive verify -p MOUNT --all'."
 
       - alert: ScoutfsArchiveCopiesDamaged
         expr: max by (store) (scoutfs_archive_trouble{trouble="damaged"}) == 1
@@ -526,7 +526,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.store }}: a cartridge is suspect or disabled"
-          description: "Run 'scoutfs tape verify --store STORE BARCODE'. If that finds damage, or has found it before, run 'scoutfs tape repack --store STORE --retire BARCODE'."
+          description: "Run 'scoutfs archive verify --store STORE --cartridge BARCODE'. If that finds damage, or has found it before, run 'scoutfs tape repack --store STORE --retire BARCODE'."
 
       - alert: ScoutfsCartridgesLow
         expr: max by (store) (scoutfs_tape_cartridges_free) == 0
@@ -545,7 +545,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.mountpoint }} on {{ $labels.instance }}: operations wait for contents from the archive ({{ $value }})"
-          description: "Run 'scoutfs archive status -p MOUNT', and check that an archive agent runs on this host."
+          description: "Run 'scoutfs status --long MOUNT', and check that an archive agent runs on this host."
 
       # Some are harmless: a sync of much data takes long.
       - alert: ScoutfsSlowRequests

@@ -77,6 +77,9 @@ public final class Stores {
     /** Is held for a whole poll, so that a caller does not take the questions of another for timeouts. */
     private final ReentrantLock polling = new ReentrantLock();
 
+    /** The volumes that could be asked at the last poll. A comparison with others is out of date. */
+    private Map<Long, String> compared = Map.of();
+
     private boolean detailed;
     private boolean started;
 
@@ -297,13 +300,14 @@ public final class Stores {
             if (!Storages.isRemote(path) || states.isDue(path)) {
                 states.addCall(ofStores, path, () -> source.progress(target));
             }
-            if (comparisons.isDue(path)) {
+            if (comparisons.isDue(path) || !mountPoints.equals(compared)) {
                 comparisons.addCall(
                         Storages.isRemote(path) ? ofStores : ofMounts,
                         path,
                         () -> source.compare(target, mountPoints, detailed));
             }
         }
+        compared = mountPoints;
         if (!targets.isEmpty()) {
             mountPoints.values().forEach(path -> disks.addCall(ofMounts, path, () -> source.disk(path)));
         }

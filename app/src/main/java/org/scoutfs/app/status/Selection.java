@@ -39,11 +39,13 @@ record Selection(@Nullable String fsid, @Nullable VolumeState state, List<Proble
         Path path = NameText.path(name).toAbsolutePath().normalize();
         // Names are compared first, because a request to a volume could hang.
         Optional<MountFacts> mount = containing(mounts, path);
-        boolean isSilent = all.stream()
-                .anyMatch(other -> !other.isUp()
-                        && !other.mountPoint().isEmpty()
-                        && path.startsWith(NameText.path(other.mountPoint())));
-        if (mount.isEmpty() && !isSilent) {
+        // A daemon that hangs cannot say where it is mounted, so then only a device is safe to look at.
+        boolean mayHang = !path.startsWith("/dev")
+                && all.stream()
+                        .anyMatch(other -> !other.isUp()
+                                && (other.mountPoint().isEmpty()
+                                        || path.startsWith(NameText.path(other.mountPoint()))));
+        if (mount.isEmpty() && !mayHang) {
             Path real = resolved(path);
             mount = containing(mounts, real);
             if (mount.isEmpty() && Files.exists(real) && !Files.isDirectory(real)) {

@@ -305,6 +305,16 @@ class StoresTest {
     }
 
     @Test
+    void aBucketIsComparedAgainAsSoonAsItsVolumeCanBeAsked() throws Exception {
+        Stores stores = new Stores(BUCKET, MINUTE_MS, MINUTE_MS, MINUTE_MS, store);
+        stores.read(List.of(mount("1", "unreadable", "")));
+        assertThat(store.volumes).isEmpty();
+
+        stores.read(VOLUME);
+        assertThat(store.volumes).containsOnlyKeys(1L);
+    }
+
+    @Test
     void aStoreCanBeGivenByItsName() throws Exception {
         assertThat(new Stores(List.of("one"), MINUTE_MS, 0, 0, store)
                         .read(VOLUME)

@@ -82,7 +82,7 @@ def archived_at(path: str) -> str:
     """Waits for a state that has the file with its contents, and returns its time."""
 
     def times() -> list[str]:
-        return re.findall(rf"^({TIME}) .*\d +archived", shell(f"scoutfs archive log -p /mnt/archive {path} || :"), re.MULTILINE)
+        return re.findall(rf"^({TIME}) .*\d +archived", shell(f"scoutfs archive log /mnt/archive{path} || :"), re.MULTILINE)
 
     until(times, f"a state with {path}", pause_seconds=1)
     return times()[-1]

@@ -28,7 +28,7 @@ class AuditLogTest {
                 "archive verify --all --repair",
                 "archive store rewind s3://b --to 1h",
                 "remove a",
-                "tape export A1",
+                "tape set --state lost A1",
                 "repair --apply m d"
             })
     void logsChanges(String line) {

@@ -31,8 +31,8 @@ class FailureLinesTest {
                 .isEqualTo("a pin must end sooner\nscoutfs: archive pin failed\n");
         assertThat(failure(new FsException(Errno.EIO, "it is not blank"), "tape", "label"))
                 .isEqualTo("it is not blank\nscoutfs: tape label failed\n");
-        assertThat(failure(new FsException(Errno.EIO, "", new IOException("shown already")), "tape", "verify"))
-                .isEqualTo("scoutfs: tape verify failed\n");
+        assertThat(failure(new FsException(Errno.EIO, "", new IOException("shown already")), "tape", "repack"))
+                .isEqualTo("scoutfs: tape repack failed\n");
         assertThat(Failures.reason(new FsException(Errno.ESTALE, "the store is behind")))
                 .isEqualTo("the store is behind");
     }

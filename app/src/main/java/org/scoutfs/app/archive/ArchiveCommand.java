@@ -31,8 +31,8 @@ import picocli.CommandLine.Command;
             RulesCommand.class,
             LogCommand.class,
             LsCommand.class,
-            DeletedCommand.class,
             UndeleteCommand.class,
+            RollbackCommand.class,
             RequestsCommand.class,
             RestoreCommand.class,
             PruneCommand.class

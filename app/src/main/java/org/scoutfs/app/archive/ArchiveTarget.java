@@ -5,17 +5,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.hosts.ArchiveContext;
-import org.scoutfs.archive.past.Catalogs;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.HeaderKeeper;
@@ -214,39 +211,6 @@ public final class ArchiveTarget {
             throw noStore(path);
         }
         return settings;
-    }
-
-    /** Open catalogs, with the storages that must be closed after their use. */
-    record OpenCatalogs(Catalogs catalogs, List<ObjectStorage> places) implements AutoCloseable {
-        @Override
-        public void close() {
-            places.forEach(ObjectStorage::close);
-        }
-    }
-
-    /** Opens only the catalogs of the stores, not their contents. */
-    OpenCatalogs catalogs(Host host, Consumer<String> remarks) throws FsException {
-        List<ObjectStorage> opened = new ArrayList<>();
-        ArchiveSettings settings = settings();
-        Catalogs catalogs = new Catalogs(host, remarks);
-        List<String> places = stores.isEmpty()
-                ? settings.stores().stream()
-                        .filter(store -> store.state().isUsable())
-                        .map(KnownStore::place)
-                        .toList()
-                : stores.places(settings);
-        for (String place : places) {
-            try {
-                opened.add(stores.storage(place, host));
-                ArchiveStore store =
-                        ArchiveStore.openControl(opened.getLast(), host.random().nextLong());
-                settings.requireKeyOf(store);
-                catalogs.add(store);
-            } catch (IOException e) {
-                catalogs.addFailed(place, e);
-            }
-        }
-        return new OpenCatalogs(catalogs, opened);
     }
 
     /** Opens the given stores, which must be tape stores, or else the tape stores of the volume. */

@@ -25,7 +25,7 @@ final class RequestLines {
             "release", List.of("release", "--no-wait"),
             "pin", List.of("pin", "--no-wait"),
             "unpin", List.of("pin", "--cancel"),
-            "deleted", List.of("deleted"),
+            "deleted", List.of("ls", "--deleted"),
             "undelete", List.of("undelete"));
 
     /** Lines that follow each other and have the same command. */

@@ -37,14 +37,9 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  scoutfs secure on -F /dev/vg/meta",
-            "  scoutfs secure status /dev/vg/meta"
+            "  scoutfs secure off -p /mnt/scoutfs"
         },
-        subcommands = {
-            SecureCommand.On.class,
-            SecureCommand.Off.class,
-            SecureCommand.Renew.class,
-            SecureCommand.Status.class
-        })
+        subcommands = {SecureCommand.On.class, SecureCommand.Off.class, SecureCommand.Renew.class})
 public final class SecureCommand extends CommandWithHelp implements Runnable {
     @Override
     public void run() {
@@ -230,29 +225,6 @@ public final class SecureCommand extends CommandWithHelp implements Runnable {
             writeNewSecret(meta);
             warnIfExposed(metaPath, err());
             return "has a new secret";
-        }
-    }
-
-    @Command(
-            name = "status",
-            description = "Say whether a volume is secure or open. It may be mounted.",
-            footer = {"", "Example:", "  scoutfs secure status /dev/vg/meta"})
-    static final class Status extends UnmountedCommand {
-        @Override
-        public Integer call() throws FsException, IOException {
-            try (BlockDevice meta = UnmountedDevices.open("meta", metaPath, Access.READ_ONLY, Sharing.SHARED)) {
-                SuperBlock superBlock = UnmountedDevices.readMetaSuper(meta);
-                out().println(line(superBlock, superBlock.isSecure() ? "is secure" : "is open"));
-                if (superBlock.isSecure()) {
-                    SecretCopies copies = SecretCopies.read(meta, superBlock.fsid());
-                    copies.require();
-                    if (!copies.areSound()) {
-                        err().println("warning: " + copies.problem());
-                    }
-                    warnIfExposed(metaPath, err());
-                }
-            }
-            return 0;
         }
     }
 }

@@ -7,7 +7,7 @@
  * <p>They open the devices for themselves alone, and refuse with EBUSY when the metadata shows a mount that has not
  * left: on another host, or one that crashed and was not recovered. Each of the latter writes 4 KiB blocks, each stable
  * before the next, so that after a crash the volume is as before, as after, or as the same command run again makes it.
- * Only {@code secure status} and {@code secure off -p} work beside mounts.
+ * Only {@code secure off -p} works beside mounts.
  */
 @NullMarked
 package org.scoutfs.app.unmounted;

@@ -59,7 +59,14 @@ class ArchiveTrustIT {
         Path into = Files.createTempDirectory(dir, "back");
         List<String> words = ArchiveAgent.command(Map.of());
         words.addAll(List.of(
-                "archive", "restore", "--store", agent.store().toString(), "--path", path, "--into", into.toString()));
+                "archive",
+                "undelete",
+                "--at=now",
+                "--store",
+                agent.store().toString(),
+                path,
+                "--into",
+                into.toString()));
         Programs.Result result = Programs.run(120, words);
         return result.exitCode() == 0
                 ? new Programs.Result(0, Files.readString(into.resolve(path.substring(1))))
@@ -83,16 +90,16 @@ class ArchiveTrustIT {
         volume.mount("");
         // until its seq has passed the store's position
         shell("for i in $(seq 60); do echo new $i > new$i; sync new$i; done");
-        assertThat(agent.succeed(60, "status"))
-                .contains("history: the volume went back")
-                .doesNotContain("behind: 0");
+        assertThat(agent.status()).contains("history: the volume went back").doesNotContainPattern("active +nothing");
 
         assertThat(agent.succeed(120, "run", "--once")).contains("a new history begins");
 
         assertThat(agent.succeed(120, "verify", "--all"))
                 .contains("verified 61 objects", "present version 0", "need: sound 1,");
         assertThat(restore("/new1")).isEqualTo(new Programs.Result(0, "new 1\n"));
-        assertThat(restore("/abandoned").exitCode()).isOne();
+        assertThat(Programs.scoutfs("archive", "ls", mount.toString()))
+                .contains("new1")
+                .doesNotContain("abandoned");
         assertThat(Programs.scoutfs("archive", "log", "--store", agent.store().toString(), "/abandoned"))
                 .contains("  archived");
     }
@@ -111,16 +118,16 @@ class ArchiveTrustIT {
         Programs.Result found = agent.run(120, "verify", "--all", "--repair");
         assertThat(found.exitCode()).isOne();
         assertThat(found.output()).contains("the catalog is damaged");
-        assertThat(agent.succeed(60, "status")).contains("the latest state of the catalog is damaged");
+        assertThat(agent.status()).contains("the latest state of the catalog is damaged");
 
         agent.succeed(120, "run", "--once");
         assertThat(restore("/f7")).isEqualTo(new Programs.Result(0, "7\n"));
-        assertThat(agent.succeed(60, "status"))
+        assertThat(agent.status())
                 .as("the damaged state is an earlier one now")
                 .contains("--discard-lost-states")
                 .doesNotContain("the latest state");
         agent.succeed(120, "prune", "--discard-lost-states");
-        assertThat(agent.succeed(60, "status")).doesNotContain("damaged");
+        assertThat(agent.status()).doesNotContain("damaged");
     }
 
     @Test

@@ -52,7 +52,7 @@ class PlacementIT {
         setRule("far");
         succeed("run", "--once");
         setRule("cold");
-        succeed("restore", "--path", "/", "--into", root.toString(), "--force");
+        succeed("rollback", root.toString(), "--to", "now");
         assertThat(succeed("rules")).isEqualTo(RULE.formatted("cold"));
 
         Path source = Files.createDirectories(dir.resolve("old/private")).getParent();

@@ -84,7 +84,7 @@ class ManPageTest {
 
         assertThat(completed(script, "scoutfs", "change-q")).isEqualTo("change-quorum-config\n");
         assertThat(completed(script, "scoutfs", "mkfs", "--max-m")).isEqualTo("--max-meta-size\n");
-        assertThat(completed(script, "scoutfs", "quorum", "st")).isEqualTo("status\n");
+        assertThat(completed(script, "scoutfs", "archive", "undel")).isEqualTo("undelete\n");
     }
 
     private static String completed(Path script, String... words) throws Exception {

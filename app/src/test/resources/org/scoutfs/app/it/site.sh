@@ -63,7 +63,7 @@ stop_agents() {
     for agent in "${agents[@]}"; do wait "$agent"; done
     agents=()
 }
-two_stores_show() { archive status --summary || :; (($(sed -nE "/^\w+ +active +$1 /p" said | wc -l) == 2)); }
+two_stores_show() { scoutfs status one || :; (($(sed -nE "/^ +\w+ +active +$1 /p" said | wc -l) == 2)); }
 all_archived() { two_stores_show nothing; }
 # An agent that stops leaves a state with all that it has archived.
 save_state() { sync -f one two && await all_archived && stop_agents; }
@@ -162,23 +162,23 @@ change 'rm projects/a/7 projects/a/8 patients/gone && mv projects/a/9 projects/b
 save_state
 start_agents
 archive prune
-for stores in --volume=one --store=$bucket --store=cold; do
-    archive log "$stores" /projects/a/7
+for stores in --path=one --store=$bucket --store=cold; do
+    archive log "$stores" one/projects/a/7
     says removed
     fails says damaged
-    archive ls "$stores" --at "$first" /projects/a
+    archive ls "$stores" --at "$first" one/projects/a
     says 'archived +7$'
     fails says damaged
 done
-archive restore --store $bucket --at "$first" --path /projects/a/7 --into found
+archive undelete --store $bucket --at "$first" /projects/a/7 --into found
 cmp found/7 model.first/projects/a/7
-await archive deleted two/projects/a
+await archive ls --deleted two/projects/a
 says projects/a/8
 archive undelete two/projects/a/8
 cmp one/projects/a/8 model.first/projects/a/8
 for file in two/projects/a/1*; do echo ransom > "$file"; done
 mkdir -m 700 one/later
-archive restore -p one --at "$first" --path /projects --into one --force --move-later one/later
+archive rollback one/projects --to "$first" --move-later one/later
 rm -r one/later model/projects
 cp -a model.first/projects model
 equal model two
@@ -210,7 +210,7 @@ await all_archived
 archive release two/patients two/projects
 archive verify --all
 await all_is_well
-archive restore -p two --at "$first" --path /patients/gone --into found
+archive undelete --at "$first" two/patients/gone --into found
 cmp found/gone model.first/patients/gone
 equal model one
 save_state

@@ -98,22 +98,6 @@ public record ArchiveSettings(
         return ids(KnownStore.State.ACTIVE::equals).size();
     }
 
-    public ArchiveSettings(List<KnownStore> s, Map<Setting, Long> v, long c, int wanted, MinCopies m, Unknown u) {
-        this(s, v, c, m, u);
-    }
-
-    public int wantedStores() {
-        return activeStores();
-    }
-
-    public boolean hasFewerStores() {
-        return false;
-    }
-
-    public ArchiveSettings withReplaced(KnownStore retiring, long usedSeconds) {
-        return this;
-    }
-
     /** Whether files are released onto one copy only because the volume did so before its upgrade. */
     public boolean wantsMinCopiesDecision() {
         return minCopies == MinCopies.UNDECIDED;

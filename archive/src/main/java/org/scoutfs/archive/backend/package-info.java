@@ -20,7 +20,7 @@
  *
  * <p>Each store has a {@link org.scoutfs.archive.backend.StoreLink} for each direction. A link hands out slots. A slot
  * is the right to run one transfer, of a file or of a part, and reserves memory for it. The link's {@code Depth} finds
- * out how many slots help, and its {@code RateLimit} limits the bytes per second. One
+ * out how many slots help, and the link itself limits the bytes per second. One
  * {@link org.scoutfs.archive.backend.MemoryBudget} limits the memory of all links.
  *
  * <p><b>Invariant.</b> No job needs a slot that another job has. A thread that gets no slot does its transfer itself.

@@ -8,10 +8,9 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.longlong.Roaring64Bitmap;
-import org.scoutfs.archive.backend.Ahead;
 import org.scoutfs.archive.backend.DamagedObjectException;
-import org.scoutfs.archive.backend.ListAhead;
 import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.OrderedRequests;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Stamp;
 import org.scoutfs.archive.hosts.Stamps;
@@ -67,17 +66,16 @@ final class CheckResults {
      * Returns a helper that checks batches in the background, before their turn comes. This optimization keeps many
      * files in flight, and so releases them into a distant bucket eight times as fast ({@code bench/run far}).
      */
-    Ahead<CopyCheck> ahead(List<CopyCheck> checks) {
-        return new Ahead<>(
-                stores.slowestLink(),
-                new ListAhead<>(checks, check -> dryRun || context.isStopped() ? 0 : check.bytes, CopyCheck::run));
+    OrderedRequests<CopyCheck, CopyCheck> ahead(List<CopyCheck> checks) {
+        return new OrderedRequests<>(
+                stores.slowestLink(), checks, check -> dryRun || context.isStopped() ? 0 : check.bytes, CopyCheck::run);
     }
 
     /** Waits for the check whose turn has come, if it was started ahead. */
-    void await(Ahead<CopyCheck> ahead, int index, CopyCheck check) throws IOException {
+    void await(OrderedRequests<CopyCheck, CopyCheck> ahead, int index, CopyCheck check) throws IOException {
         checking = check.batch.stream().anyMatch(file -> !failed.contains(file.ino()));
         try {
-            CopyCheck _ = ahead.take(index);
+            CopyCheck _ = ahead.getIfBegun(index);
         } finally {
             checking = false;
         }

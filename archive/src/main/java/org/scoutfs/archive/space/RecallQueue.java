@@ -17,7 +17,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.backend.Awaited;
 import org.scoutfs.archive.backend.StoreLink;
 import org.scoutfs.archive.space.Recaller.Piece;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -358,7 +357,7 @@ public final class RecallQueue {
         for (Running piece = first; piece != null; ) {
             Running now = piece;
             try (StoreLink.Slot _ = now.slot) {
-                Awaited.run(() -> isAwaited(now.queued), () -> run(now));
+                StoreLink.runAwaited(() -> isAwaited(now.queued), () -> run(now));
             }
             piece = take(piece.lane);
             if (piece != null) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.ArchiveTrouble;
-import org.scoutfs.archive.backend.Ahead;
+import org.scoutfs.archive.backend.OrderedRequests;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Job;
 import org.scoutfs.archive.hosts.SharedQueue;
@@ -304,11 +304,11 @@ public final class Releaser {
         long checkedBytes = 0;
         List<CopyCheck> all =
                 batches.stream().map(batch -> checks.of(batch, null)).toList();
-        try (Ahead<CopyCheck> ahead = checks.ahead(all)) {
+        try (OrderedRequests<CopyCheck, CopyCheck> ahead = checks.ahead(all)) {
             for (int i = 0; i < all.size(); i++) {
                 CopyCheck check = all.get(i);
                 // Free the checked files first if the next check was not started ahead, because it may take hours.
-                if (!ahead.has(i) || checkedBytes >= (context.pressure().isUrgent() ? BATCH_BYTES : FREED_BYTES)) {
+                if (!ahead.isBegun(i) || checkedBytes >= (context.pressure().isUrgent() ? BATCH_BYTES : FREED_BYTES)) {
                     freeChecked(checked, results);
                     checked.clear();
                     checkedBytes = 0;

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.store.BatchReader;
@@ -21,7 +22,6 @@ import org.scoutfs.archive.store.Copy;
 import org.scoutfs.archive.store.CopyReader;
 import org.scoutfs.archive.store.Neighbours;
 import org.scoutfs.archive.store.Read;
-import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
@@ -108,7 +108,7 @@ final class SmallStaging {
     /** Adds a file that was read to the next call, unless it consists of zeros. Returns whether it did. */
     private boolean add(OfflineFile file, CopyReader source, List<StagedFile> call) {
         byte[] contents = source.whole();
-        if (contents == null || StoredObject.isZero(MemorySegment.ofArray(contents))) {
+        if (contents == null || Digests.isZero(MemorySegment.ofArray(contents))) {
             return false;
         }
         staging.noteRead(file.ino(), source, 0, true);

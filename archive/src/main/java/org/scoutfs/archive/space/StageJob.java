@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.space.StageSpace.Claim;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -18,7 +19,6 @@ import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyReader;
 import org.scoutfs.archive.store.OfflineContents;
 import org.scoutfs.archive.store.StoreSet;
-import org.scoutfs.archive.store.StoredObject;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Counted;
@@ -423,7 +423,7 @@ final class StageJob {
             staging.markRecalled(List.of(from));
             marked = from;
         }
-        if (StoredObject.isZero(contents) && punch(file, offset, offset + PART)) {
+        if (Digests.isZero(contents) && punch(file, offset, offset + PART)) {
             return;
         }
         // Pad the last block with zeros, in case the file has grown since it was copied.

@@ -3,12 +3,15 @@ package org.scoutfs.archive.store;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.bulk.FileFacts;
@@ -44,6 +47,15 @@ public record ArchiveRecord(
 
     private static final int ID_DIGITS = 16;
     private static final int BILLION = 1_000_000_000;
+
+    /**
+     * The records that were parsed last, which take up to 3 MiB. A release and a review ask many times for the record
+     * of each file of a batch. Without this, the agent spends two fifths of its time for small files on parsing
+     * ({@code bench/run transfers small}).
+     */
+    private static final AtomicReferenceArray<@Nullable Parsed> RECENT = new AtomicReferenceArray<>(4096);
+
+    private record Parsed(String text, @Nullable ArchiveRecord record) {}
 
     /** Creates a record without sums. */
     public ArchiveRecord(long store, CopyLocation location, long size, Timespec mtime, long archivedSeconds) {
@@ -177,7 +189,7 @@ public record ArchiveRecord(
         boolean interim = name.endsWith(INTERIM);
         String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
         // A pass over a catalog sees each record once, so it bypasses the cache.
-        ArchiveRecord record = isRecordName(plain) ? RecordWords.parse(value.get()) : null;
+        ArchiveRecord record = isRecordName(plain) ? parseWords(value.get()) : null;
         if (record != null && record.object().ino() == ino) {
             to.merge(record, interim, Boolean::logicalAnd);
         }
@@ -249,7 +261,46 @@ public record ArchiveRecord(
 
     /** Parses a record. Returns null if the text is null, or has a form that this version of ScoutFS does not know. */
     public static @Nullable ArchiveRecord parse(@Nullable String text) {
-        return text == null ? null : ParsedRecords.get(text);
+        if (text == null) {
+            return null;
+        }
+        int slot = Math.floorMod(text.hashCode(), RECENT.length());
+        Parsed known = RECENT.get(slot);
+        if (known == null || !known.text.equals(text)) {
+            known = new Parsed(text, parseWords(text));
+            RECENT.set(slot, known);
+        }
+        return known.record;
+    }
+
+    /** Of several words with one key, the last counts. */
+    private static @Nullable ArchiveRecord parseWords(String text) {
+        Map<String, String> words = new HashMap<>();
+        for (String word : text.split(" ", -1)) {
+            int equals = word.indexOf('=');
+            if (equals >= 0) {
+                words.put(word.substring(0, equals), word.substring(equals + 1));
+            }
+        }
+        UnaryOperator<String> value = key -> words.getOrDefault(key, "");
+        try {
+            long id = HexFormat.fromHexDigitsToLong(value.apply("store"));
+            ObjectName name = value.apply("v").equals("1") ? ObjectName.parse(value.apply("object")) : null;
+            String[] mtime = value.apply("mtime").split("\\.", -1);
+            if (name == null || mtime.length < 2) {
+                return null;
+            }
+            return new ArchiveRecord(
+                    id,
+                    new CopyLocation(name, CopyLocation.Part.parse(value.apply("in"))),
+                    Long.parseLong(value.apply("size")),
+                    new Timespec(Long.parseLong(mtime[0]), Integer.parseInt(mtime[1])),
+                    Long.parseLong(value.apply("archived")),
+                    value.apply("sha256"),
+                    value.apply("earlier"));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 
     /** Leaves out the digests and names, whose hashes are slow to compute. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.ServiceLoader;
@@ -30,7 +31,6 @@ import org.scoutfs.archive.backend.Keyring;
 import org.scoutfs.archive.backend.LockOwner;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
-import org.scoutfs.archive.backend.StoreLink;
 import org.scoutfs.archive.backend.StoreLinks;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.common.value.PastedText;
@@ -68,7 +68,6 @@ public final class ArchiveStore implements AutoCloseable {
     private final AtomicLong numbers = new AtomicLong();
     private final Layout layout;
     private final @Nullable LayoutKind kind;
-    private final StoreActivity activity = new StoreActivity();
     private final StoreLinks links;
     private final StagedParts staged;
     private final List<ObjectStorage> bare;
@@ -103,14 +102,12 @@ public final class ArchiveStore implements AutoCloseable {
             throws IOException {
         ObjectStorage objects = header.objectsIn(places, Keyring.ofHost());
         this.links = links;
-        this.storage = new CountedStorage(objects, activity, links, new HeldLocks(places.location()), () -> {});
+        this.storage = new CountedStorage(objects, links, new HeldLocks(places.location()));
         this.bare = places instanceof SplitStorage split ? split.both() : List.of(places);
         this.header = header;
         this.identity = places.identity();
         // Stamps depend on no lock.
-        this.stamps = new StoreStamps(
-                new CountedStorage(objects, activity, links, new HeldLocks(places.location()), () -> {}),
-                places instanceof SplitStorage);
+        this.stamps = new StoreStamps(storage.unguarded(), places instanceof SplitStorage);
         this.process = process;
         this.former = header.version() < VERSION ? FormerVersions.load().view(storage, header.id()) : null;
         this.table =
@@ -280,7 +277,7 @@ public final class ArchiveStore implements AutoCloseable {
      * Throws if a lock that this process has taken in the store has expired. Each put and delete checks that itself.
      */
     public void checkLocks() throws IOException {
-        storage.locks().check();
+        storage.locks.check();
     }
 
     /** Whether an object is a pack or the copy of a file. {@link #storage()} refuses to delete these. */
@@ -318,8 +315,9 @@ public final class ArchiveStore implements AutoCloseable {
         return links;
     }
 
-    public StoreActivity activity() {
-        return activity;
+    /** Returns {@link CountedStorage#progress}. */
+    long progress() {
+        return storage.progress();
     }
 
     /**
@@ -648,9 +646,7 @@ public final class ArchiveStore implements AutoCloseable {
         } catch (IOException e) {
             throw classify(where(location), e);
         }
-        // A tape drive reads blocks in sequence, so parts are not fetched in parallel.
-        StoreLink link = layout.needsDrives() ? StoreLink.serial() : links.down();
-        return StoredObject.open(new CheckedBytes(bytes, this), location.name(), link);
+        return StoredObject.open(this, bytes, location.name());
     }
 
     @FunctionalInterface
@@ -660,20 +656,21 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** Uses a copy where its record has it. If it is missing or damaged there, uses it where the table has it. */
     private <T> T follow(CopyLocation hint, Use<T> use) throws IOException {
-        if (layout.needsDrives()) {
-            return use.at(hint);
-        }
-        List<T> result = new ArrayList<>();
         List<IOException> failures = new ArrayList<>();
-        List<Table.Located> lost = table.follow(List.of(hint), one -> {
+        List<T> result = new ArrayList<>();
+        Table.Attempt attempt = one -> {
             try {
-                return result.add(use.at(one.getFirst().now()));
+                return result.add(use.at(one.keySet().iterator().next()));
             } catch (DamagedObjectException | UnreadableObjectException e) {
                 failures.add(e);
                 return false;
             }
-        });
-        if (!lost.isEmpty()) {
+        };
+        Map<CopyLocation, CopyLocation> sought = Map.of(hint, hint);
+        if (!attempt.succeeds(sought) && !layout.needsDrives()) {
+            table.follow(sought, attempt);
+        }
+        if (result.isEmpty()) {
             throw failures.getLast();
         }
         return result.getFirst();

@@ -14,9 +14,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.backend.Ahead;
 import org.scoutfs.archive.backend.DamagedObjectException;
-import org.scoutfs.archive.backend.ListAhead;
+import org.scoutfs.archive.backend.OrderedRequests;
 
 /**
  * Reads the contents of many files from their copies, and gives a {@link Read} for each: its contents or its failure.
@@ -43,7 +42,7 @@ public final class BatchReader<K, T> implements AutoCloseable {
     private final BiFunction<K, Read, T> use;
     private final long maxAheadBytes;
     private final List<Neighbours.Group<K>> steps = new ArrayList<>();
-    private final Ahead<Map<K, Supplier<T>>> ahead;
+    private final OrderedRequests<Neighbours.Group<K>, Map<K, Supplier<T>>> ahead;
 
     /** The number of the step that reads an item, for the items whose step was not taken yet. */
     private final Map<K, Integer> stepOf = new HashMap<>();
@@ -117,8 +116,7 @@ public final class BatchReader<K, T> implements AutoCloseable {
             }
         }
         addSteps(window);
-        this.ahead = new Ahead<>(
-                stores.slowestLink(named::contains), new ListAhead<>(steps, this::bytesAhead, this::readAll));
+        this.ahead = new OrderedRequests<>(stores.slowestLink(named::contains), steps, this::bytesAhead, this::readAll);
     }
 
     /** Adds the steps for some items, in the order in which the items first need them. */
@@ -157,8 +155,9 @@ public final class BatchReader<K, T> implements AutoCloseable {
 
     /** Returns the reads of a step. Each happens only when it is asked for, so that a caller can stop at any item. */
     private Map<K, Supplier<T>> prepare(Neighbours.Group<K> step) {
-        Neighbours neighbours =
-                new Neighbours(step.keys().stream().map(this::item).toList());
+        Neighbours neighbours = step.keys().size() == 1
+                ? null
+                : new Neighbours(step.keys().stream().map(this::item).toList());
         Map<K, Supplier<T>> reads = new LinkedHashMap<>();
         step.keys().forEach(key -> reads.put(key, () -> use.apply(key, open(item(key), neighbours))));
         return reads;
@@ -173,9 +172,9 @@ public final class BatchReader<K, T> implements AutoCloseable {
         return reads;
     }
 
-    private Read open(Item item, Neighbours neighbours) {
+    private Read open(Item item, @Nullable Neighbours neighbours) {
         try {
-            return new CopyReader(stores, item, access, neighbours);
+            return new CopyReader(stores, item.copies, item.absent, item.damage, access, neighbours);
         } catch (IOException e) {
             return new Read.Failed(e);
         }
@@ -195,7 +194,7 @@ public final class BatchReader<K, T> implements AutoCloseable {
     public T take(K key) throws IOException {
         Integer step = stepOf.get(key);
         if (step != null) {
-            Map<K, Supplier<T>> early = ahead.take(step);
+            Map<K, Supplier<T>> early = ahead.getIfBegun(step);
             results.putAll(early == null ? prepare(steps.get(step)) : early);
             steps.get(step).keys().forEach(stepOf::remove);
         }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -12,7 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ColdObjectException;
@@ -33,8 +33,12 @@ public final class CopyReader implements PartSource, Read {
 
     private final StoreSet stores;
     private final CopyAccess access;
-    private final BatchReader.Item item;
-    private final Neighbours neighbours;
+    private final @Nullable IOException absent;
+    private final BiConsumer<Copy, DamagedObjectException> damage;
+
+    /** Null for a file that shares no request. */
+    private final @Nullable Neighbours neighbours;
+
     private final List<Source> sources = new ArrayList<>();
 
     /** The copy that was opened first. All other copies must have the same data version and size. */
@@ -59,12 +63,7 @@ public final class CopyReader implements PartSource, Read {
         StoredObject object;
 
         MemorySegment buffer = MemorySegment.NULL;
-
-        /**
-         * The reference count: one for the reader, and one for a call that runs on this source. The last user closes
-         * the source.
-         */
-        final AtomicInteger users = new AtomicInteger(1);
+        long tookNanos;
 
         Source(Copy copy) {
             this.copy = copy;
@@ -77,13 +76,11 @@ public final class CopyReader implements PartSource, Read {
             return buffer;
         }
 
-        void dropReference() {
-            if (users.decrementAndGet() == 0) {
-                try (StoredObject _ = object) {
-                    buffer = MemorySegment.NULL;
-                } catch (IOException e) {
-                    // A failure to close is ignored. Nothing is lost, because the object was only read.
-                }
+        void close() {
+            try (StoredObject _ = object) {
+                buffer = MemorySegment.NULL;
+            } catch (IOException e) {
+                // A failure to close is ignored. Nothing is lost, because the object was only read.
             }
         }
     }
@@ -93,13 +90,21 @@ public final class CopyReader implements PartSource, Read {
         T from(Source source, StoredObject object) throws IOException;
     }
 
-    /** Opens the first of an item's copies that can be read. */
-    CopyReader(StoreSet stores, BatchReader.Item item, CopyAccess access, Neighbours neighbours) throws IOException {
+    /** Opens the first copy that can be read. {@link BatchReader.Item} describes the parameters. */
+    CopyReader(
+            StoreSet stores,
+            List<Copy> copies,
+            @Nullable IOException absent,
+            BiConsumer<Copy, DamagedObjectException> damage,
+            CopyAccess access,
+            @Nullable Neighbours neighbours)
+            throws IOException {
         this.stores = stores;
-        this.item = item;
+        this.absent = absent;
+        this.damage = damage;
         this.access = access;
         this.neighbours = neighbours;
-        item.copies().forEach(copy -> sources.add(new Source(copy)));
+        copies.forEach(copy -> sources.add(new Source(copy)));
         Map.Entry<Copy, StoredObject> first;
         try {
             first = fromAny(NO_PART, (source, object) -> {
@@ -148,16 +153,16 @@ public final class CopyReader implements PartSource, Read {
         return table.nextStored(part);
     }
 
-    /** Returns {@link StoredObject#storedBytes} of the copy that was opened first. */
+    /** Returns {@link ObjectTable#storedBytes()} of the copy that was opened first. */
     public long storedBytes() {
-        return table.storedBytes();
+        return table.table().storedBytes();
     }
 
     /**
      * Returns the size of the contents without holes and omitted blocks of zeros, in the copy that was opened first.
      */
     public long dataBytes() {
-        return table.dataBytes();
+        return table.table().dataBytes();
     }
 
     /** Throws the same exception as a read if all copies are on media that are not loaded. It reads no contents. */
@@ -220,7 +225,11 @@ public final class CopyReader implements PartSource, Read {
     }
 
     private boolean runsHere(Source source) {
-        return health(source).isAlone() || access.hasLoaded(source.copy.store()) || neighbours.isKnown(source.copy);
+        return health(source).isAlone() || access.hasLoaded(source.copy.store()) || isKnown(source);
+    }
+
+    private boolean isKnown(Source source) {
+        return neighbours != null && neighbours.isKnown(source.copy);
     }
 
     private StoreHealth health(Source source) {
@@ -229,46 +238,55 @@ public final class CopyReader implements PartSource, Read {
 
     private <T> T fromAny(long part, Step<T> read) throws IOException {
         List<Source> ready = new ArrayList<>(sources);
-        ready.removeIf(source ->
-                !neighbours.isKnown(source.copy) && (source.object == null || !source.object.isFetchedAhead(part)));
+        ready.removeIf(source -> !isKnown(source) && (source.object == null || !source.object.isFetchedAhead(part)));
         Map<Copy, IOException> failures = new LinkedHashMap<>();
         Deque<Source> left = bestFirst(ready);
-        Attempts<Source, T> attempts = new Attempts<>(stores.clock());
+        Map<Source, CompletableFuture<T>> running = new LinkedHashMap<>();
         try {
-            while (startNext(left, attempts, read, failures)
-                    || !attempts.running().isEmpty()) {
+            while (startNext(left, running, read, failures) || !running.isEmpty()) {
                 long timeout = !left.isEmpty()
                         ? StoreHealth.SLOW_NANOS
                         : hasCold(failures) ? StoreHealth.HANG_NANOS : StoreSet.TIMEOUT_NANOS;
-                Attempts.Ended<Source, T> ended = attempts.next(timeout);
-                for (long waited = timeout;
-                        ended == null && isOnlyBusy(attempts.running(), waited);
-                        waited += timeout) {
-                    ended = attempts.next(timeout);
-                }
+                Source ended = awaitAny(running, timeout);
                 if (ended != null) {
                     try {
-                        return succeeded(ended, part != NO_PART, ready.contains(ended.key()));
+                        T value = StoreHealth.result(Objects.requireNonNull(running.remove(ended)));
+                        succeeded(ended, part != NO_PART, ready.contains(ended));
+                        return value;
                     } catch (IOException e) {
-                        failed(ended.key(), e, failures);
+                        failed(ended, e, failures);
                     }
                 } else if (left.isEmpty()) {
-                    attempts.running()
+                    running.keySet()
                             .forEach(source -> failed(source, health(source).timeout(timeout), failures));
                     break;
                 } else {
-                    attempts.running().forEach(source -> health(source).recordSlow());
+                    running.keySet().forEach(source -> health(source).recordSlow());
                 }
             }
         } finally {
-            attempts.running().forEach(this::abandon);
+            running.forEach(this::abandon);
         }
         hasFailed = true;
         throw chooseFailure(failures);
     }
 
-    private boolean isOnlyBusy(Collection<Source> running, long waitedNanos) {
-        return running.stream().anyMatch(source -> health(source).isOnlyBusy(waitedNanos));
+    /** Returns a source whose call has ended; null after the timeout, which repeats while a store is only busy. */
+    private <T> @Nullable Source awaitAny(Map<Source, CompletableFuture<T>> running, long timeoutNanos)
+            throws IOException {
+        for (long nanos = timeoutNanos;
+                !StoreHealth.awaitAny(stores.clock(), running.values(), timeoutNanos);
+                nanos += timeoutNanos) {
+            long waited = nanos;
+            if (running.keySet().stream().noneMatch(source -> health(source).isOnlyBusy(waited))) {
+                return null;
+            }
+        }
+        return running.entrySet().stream()
+                .filter(call -> call.getValue().isDone())
+                .findFirst()
+                .orElseThrow()
+                .getKey();
     }
 
     /**
@@ -289,14 +307,16 @@ public final class CopyReader implements PartSource, Read {
 
     private long rank(Source source, List<Source> ready) {
         if (access.hasLoaded(source.copy.store())
-                || neighbours.isSuspect(source.copy) && !health(source).isSlow()) {
+                || neighbours != null
+                        && neighbours.isSuspect(source.copy)
+                        && !health(source).isSlow()) {
             return -2;
         }
         if (ready.contains(source)) {
             return -1;
         }
         // A whole request counts as one choice among the stores, however many small files it has.
-        return ready.stream().anyMatch(other -> neighbours.isKnown(other.copy))
+        return ready.stream().anyMatch(this::isKnown)
                 ? health(source).expectedNanos()
                 : health(source).expectedNanosAndDecay();
     }
@@ -307,7 +327,10 @@ public final class CopyReader implements PartSource, Read {
 
     /** Starts the read on the next source that may be tried. Returns false if none is left. */
     private <T> boolean startNext(
-            Deque<Source> left, Attempts<Source, T> attempts, Step<T> read, Map<Copy, IOException> failures) {
+            Deque<Source> left,
+            Map<Source, CompletableFuture<T>> running,
+            Step<T> read,
+            Map<Copy, IOException> failures) {
         for (Source next = left.poll(); next != null; next = left.poll()) {
             IOException down = runsHere(next) ? null : health(next).whyDown();
             if (down != null && (!access.triesStoresThatAreDown() || hasCold(failures))) {
@@ -315,55 +338,40 @@ public final class CopyReader implements PartSource, Read {
                 continue;
             }
             Source source = next;
-            attempts.start(source, call -> start(source, call), () -> {
-                StoredObject object = source.object == null ? neighbours.open(source.copy, access) : source.object;
+            StoreSet.Call<T> call = () -> {
+                long startNanos = stores.clock().nanoTime();
+                StoredObject object = source.object != null
+                        ? source.object
+                        : neighbours == null ? access.open(source.copy) : neighbours.open(source.copy, access);
                 source.object = object;
-                return read.from(source, object);
-            });
+                T value = read.from(source, object);
+                source.tookNanos = stores.clock().nanoTime() - startNanos;
+                return value;
+            };
+            running.put(
+                    source,
+                    runsHere(source)
+                            ? StoreHealth.run(call, Runnable::run)
+                            : health(source).start(call));
             return true;
         }
         return false;
     }
 
-    private void start(Source source, Runnable call) throws IOException {
-        if (runsHere(source)) {
-            call.run();
-            return;
-        }
-        source.users.incrementAndGet();
-        try {
-            health(source).start(() -> {
-                try {
-                    call.run();
-                } finally {
-                    source.dropReference();
-                }
-            });
-        } catch (IOException e) {
-            source.dropReference();
-            throw e;
-        }
-    }
-
-    private void abandon(Source source) {
+    private void abandon(Source source, CompletableFuture<?> call) {
         health(source).recordSlow();
         sources.set(sources.indexOf(source), new Source(source.copy));
-        source.dropReference();
+        CompletableFuture<?> _ = call.whenComplete((_, _) -> source.close());
     }
 
-    /**
-     * Returns the result of a call, or throws its failure, and updates the health of its store. The time of a part that
-     * was fetched ahead is ignored, because it says nothing about the store's speed.
-     */
-    private <T> T succeeded(Attempts.Ended<Source, T> ended, boolean isPart, boolean wasAhead) throws IOException {
-        T value = ended.get();
-        boolean hasRead = isPart || Objects.requireNonNull(ended.key().object).loaded() != null;
-        last = hasRead ? ended.key().copy : last;
-        if (hasRead && !wasAhead && !access.hasLoaded(ended.key().copy.store())) {
-            health(ended.key()).answered();
-            health(ended.key()).recordRead(ended.tookNanos());
+    /** Updates the health of a store. The time of a part that was fetched ahead says nothing about its speed. */
+    private void succeeded(Source source, boolean isPart, boolean wasAhead) {
+        boolean hasRead = isPart || Objects.requireNonNull(source.object).loaded() != null;
+        last = hasRead ? source.copy : last;
+        if (hasRead && !wasAhead && !access.hasLoaded(source.copy.store())) {
+            health(source).answered();
+            health(source).recordRead(source.tookNanos);
         }
-        return value;
     }
 
     private void failed(Source source, IOException why, Map<Copy, IOException> failures) {
@@ -371,14 +379,16 @@ public final class CopyReader implements PartSource, Read {
         switch (why) {
             case DamagedObjectException damaged -> {
                 lastDamage = damaged;
-                item.damage().accept(source.copy, damaged);
+                damage.accept(source.copy, damaged);
             }
             case UnloadedException _, UnreadableObjectException _ ->
                 health(source).recordSlow();
             case ObjectException _ -> {}
             default -> {
                 health(source).failed(why);
-                neighbours.failed(source.copy.store(), why);
+                if (neighbours != null) {
+                    neighbours.failed(source.copy.store(), why);
+                }
             }
         }
     }
@@ -396,16 +406,19 @@ public final class CopyReader implements PartSource, Read {
         for (Copy copy : cold) {
             ColdObjectException object = (ColdObjectException) Objects.requireNonNull(failures.get(copy));
             try {
-                neighbours.orderOnce(object, () -> stores.run(copy.store(), () -> access.orderRestore(copy, object)));
+                if (neighbours == null) {
+                    stores.run(copy.store(), () -> access.orderRestore(copy, object));
+                } else {
+                    neighbours.orderOnce(copy, object, stores, access);
+                }
                 return object;
             } catch (IOException e) {
-                neighbours.failed(copy.store(), e);
                 failures.put(copy, e);
             }
         }
         List<IOException> all = new ArrayList<>(failures.values());
-        if (item.absent() != null) {
-            all.add(item.absent());
+        if (absent != null) {
+            all.add(absent);
         }
         if (all.size() == 1) {
             return all.getFirst();
@@ -422,7 +435,7 @@ public final class CopyReader implements PartSource, Read {
 
     @Override
     public void close() {
-        sources.forEach(Source::dropReference);
+        sources.forEach(Source::close);
         sources.clear();
     }
 }

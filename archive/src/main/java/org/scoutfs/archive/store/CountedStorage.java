@@ -2,27 +2,78 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.LockOwner;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.backend.StoreLink;
 import org.scoutfs.archive.backend.StoreLinks;
 
 /**
- * Wraps a storage: counts its calls in a {@link StoreActivity}, and transfers contents over the store's links. It puts
- * and deletes nothing after the loss of a lock, or if the guard objects. Uploads go on, because they get new names.
+ * Wraps a storage: counts its calls, so that another thread can see whether they make progress, and transfers contents
+ * over the store's links. It puts and deletes nothing after the loss of a lock, or if the guard objects. Uploads go on,
+ * because they get new names.
  */
-record CountedStorage(
-        ObjectStorage storage, StoreActivity activity, StoreLinks links, HeldLocks locks, ArchiveStore.Guard guard)
-        implements ObjectStorage {
+final class CountedStorage extends ForwardingStorage {
+    final HeldLocks locks;
+    private final StoreLinks links;
+    private final ArchiveStore.Guard guard;
+    private final AtomicLong begun;
+    private final AtomicLong ended;
+
+    CountedStorage(ObjectStorage below, StoreLinks links, HeldLocks locks) {
+        this(below, links, locks, () -> {}, new AtomicLong(), new AtomicLong());
+    }
+
+    private CountedStorage(
+            ObjectStorage below,
+            StoreLinks links,
+            HeldLocks locks,
+            ArchiveStore.Guard guard,
+            AtomicLong begun,
+            AtomicLong ended) {
+        super(below);
+        this.links = links;
+        this.locks = locks;
+        this.guard = guard;
+        this.begun = begun;
+        this.ended = ended;
+    }
+
     CountedStorage with(ArchiveStore.Guard other) {
-        return new CountedStorage(storage, activity, links, locks, other);
+        return new CountedStorage(below, links, locks, other, begun, ended);
+    }
+
+    /** Returns a view whose writes depend on no lock and no guard. */
+    CountedStorage unguarded() {
+        return new CountedStorage(below, links, new HeldLocks(location()), () -> {}, begun, ended);
+    }
+
+    /** Returns a number that grows whenever a call ends; -1 while none is in flight. */
+    long progress() {
+        long now = ended.get();
+        return begun.get() == now ? -1 : now;
+    }
+
+    @Override
+    <T> T call(StoreSet.Call<T> call) throws IOException {
+        begun.incrementAndGet();
+        try {
+            return call.run();
+        } finally {
+            ended.incrementAndGet();
+        }
+    }
+
+    @Override
+    void run(StoreSet.Step step) throws IOException {
+        call(() -> {
+            step.run();
+            return true;
+        });
     }
 
     private void checkWritable() throws IOException {
@@ -31,34 +82,19 @@ record CountedStorage(
     }
 
     @Override
-    public String location() {
-        return storage.location();
-    }
-
-    @Override
-    public @Nullable Path directory() {
-        return storage.directory();
-    }
-
-    @Override
-    public boolean isRemote() {
-        return storage.isRemote();
-    }
-
-    @Override
-    public Upload create(String name, long expectedBytes) throws IOException {
+    public Upload create(String name, long expectedBytes, StoreLink ignored) throws IOException {
         StoreLink link = ObjectStorage.isContents(name) ? links.up() : StoreLink.serial();
-        Upload upload = activity.call(() -> storage.create(name, expectedBytes, link));
+        Upload upload = call(() -> below.create(name, expectedBytes, link));
         return new Upload() {
             @Override
             public void write(ByteBuffer bytes) throws IOException {
                 link.awaitRateLimit(bytes.remaining());
-                activity.run(() -> upload.write(bytes));
+                run(() -> upload.write(bytes));
             }
 
             @Override
             public void finish() throws IOException {
-                activity.run(upload::finish);
+                run(upload::finish);
             }
 
             @Override
@@ -68,7 +104,7 @@ record CountedStorage(
 
             @Override
             public void close() throws IOException {
-                activity.run(upload::close);
+                run(upload::close);
             }
         };
     }
@@ -76,70 +112,35 @@ record CountedStorage(
     @Override
     public void put(String name, byte[] contents) throws IOException {
         checkWritable();
-        activity.run(() -> storage.put(name, contents));
-    }
-
-    @Override
-    public byte[] get(String name) throws IOException {
-        return activity.call(() -> storage.get(name));
+        run(() -> below.put(name, contents));
     }
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
-        awaitRateLimit(name, to.remaining());
-        activity.run(() -> storage.read(name, position, to));
-    }
-
-    private void awaitRateLimit(String name, long bytes) throws IOException {
         if (ObjectStorage.isContents(name)) {
-            links.down().awaitRateLimit(bytes);
+            links.down().awaitRateLimit(to.remaining());
         }
+        run(() -> below.read(name, position, to));
     }
 
-    @Override
-    public void orderRestore(String name) throws IOException {
-        activity.run(() -> storage.orderRestore(name));
-    }
-
-    @Override
-    public void makeDurable(String name) throws IOException {
-        activity.run(() -> storage.makeDurable(name));
-    }
-
-    @Override
-    public String whyDeleteFreesNothing() throws IOException {
-        return activity.call(storage::whyDeleteFreesNothing);
-    }
-
-    @Override
-    public String recoveryAdvice() {
-        return storage.recoveryAdvice();
-    }
-
-    @Override
-    public @Nullable Info info(String name) throws IOException {
-        return activity.call(() -> Optional.ofNullable(storage.info(name))).orElse(null);
-    }
-
-    /** Lists the objects. The time spent in the visitor does not count as a call to the storage. */
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
-        activity.run(() -> storage.forEach(prefix, uncounted(visitor)));
+        run(() -> below.forEach(prefix, uncounted(visitor)));
     }
 
     @Override
     public void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
-        activity.run(() -> storage.forEachAfter(prefix, after, uncounted(visitor)));
+        run(() -> below.forEachAfter(prefix, after, uncounted(visitor)));
     }
 
     /** The time that a visitor takes is no wait for the store. */
     private Visitor uncounted(Visitor visitor) {
         return object -> {
-            activity.end();
+            ended.incrementAndGet();
             try {
                 return visitor.visit(object);
             } finally {
-                activity.begin();
+                begun.incrementAndGet();
             }
         };
     }
@@ -159,56 +160,22 @@ record CountedStorage(
 
     @Override
     public void withdraw(String name) throws IOException {
-        new CountedStorage(storage, activity, links, new HeldLocks(location()), () -> {}).delete(List.of(name));
+        unguarded().delete(List.of(name));
     }
 
     void deleteContents(Collection<String> names) throws IOException {
         checkWritable();
-        activity.run(() -> storage.delete(names));
+        run(() -> below.delete(names));
     }
 
     @Override
-    public List<ColdObjectException> pendingRestores() {
-        return storage.pendingRestores();
-    }
-
-    @Override
-    public @Nullable Held tryLock(String name) throws IOException {
-        return tryLock(name, LockOwner.ALONE, () -> true);
+    public @Nullable Held tryLock(String name, LockOwner owner) throws IOException {
+        return tryLock(name, owner, () -> true);
     }
 
     /** @param entitled whether this process may still use the lock; it is asked before each put and delete */
     @Nullable
     Held tryLock(String name, LockOwner owner, BooleanSupplier entitled) throws IOException {
-        return locks.watch(
-                name,
-                activity.call(() -> Optional.ofNullable(storage.tryLock(name, owner)))
-                        .orElse(null),
-                entitled);
-    }
-
-    @Override
-    public String identity() {
-        return storage.identity();
-    }
-
-    @Override
-    public boolean isLocked(String name) throws IOException {
-        return activity.call(() -> storage.isLocked(name));
-    }
-
-    @Override
-    public long removeLeftovers() throws IOException {
-        return activity.call(storage::removeLeftovers);
-    }
-
-    @Override
-    public boolean isFull() throws IOException {
-        return activity.call(storage::isFull);
-    }
-
-    @Override
-    public void close() {
-        storage.close();
+        return locks.watch(name, super.tryLock(name, owner), entitled);
     }
 }

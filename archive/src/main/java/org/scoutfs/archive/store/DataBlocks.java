@@ -9,7 +9,7 @@ import java.util.BitSet;
 import org.scoutfs.archive.Digests;
 
 /**
- * The blocks of 4 KiB in a part that are not all zeros. An object of the form {@link ObjectFooter.Form#BLOCKS} stores a
+ * The blocks of 4 KiB in a part that are not all zeros. An object of the form {@link ObjectTable.Form#BLOCKS} stores a
  * part unchanged, or in the following way if that is shorter:
  *
  * <pre>

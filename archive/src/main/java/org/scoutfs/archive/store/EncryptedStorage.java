@@ -4,12 +4,9 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +15,6 @@ import org.scoutfs.archive.backend.AgeKey;
 import org.scoutfs.archive.backend.AgeWriter;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
-import org.scoutfs.archive.backend.LockOwner;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.backend.StoreLink;
 
@@ -28,7 +24,7 @@ import org.scoutfs.archive.backend.StoreLink;
  * <p>The store's header has named the key, so an object that does not open is damaged or forged. Empty objects stay
  * empty, because a full store takes no others.
  */
-public final class EncryptedStorage implements ObjectStorage {
+public final class EncryptedStorage extends ForwardingStorage {
     /**
      * These objects are needed before the key. Locks are not encrypted either, because the storage below writes them.
      */
@@ -36,7 +32,6 @@ public final class EncryptedStorage implements ObjectStorage {
 
     private static final int MAX_OPENED = 1024;
 
-    private final ObjectStorage storage;
     private final AgeKey key;
     private final String storeId;
 
@@ -51,7 +46,7 @@ public final class EncryptedStorage implements ObjectStorage {
     private record Opened(AgeChunks chunks, long storedBytes) {}
 
     public EncryptedStorage(ObjectStorage storage, AgeKey key, long storeId) {
-        this.storage = storage;
+        super(storage);
         this.key = key;
         this.storeId = HexFormat.of().toHexDigits(storeId);
     }
@@ -61,16 +56,11 @@ public final class EncryptedStorage implements ObjectStorage {
     }
 
     @Override
-    public Upload create(String name, long expectedBytes) throws IOException {
-        return create(name, expectedBytes, StoreLink.serial());
-    }
-
-    @Override
     public Upload create(String name, long expectedBytes, StoreLink link) throws IOException {
         if (PLAIN.contains(name)) {
-            return storage.create(name, expectedBytes, link);
+            return below.create(name, expectedBytes, link);
         }
-        Upload upload = storage.create(name, AgeChunks.storedBytes(expectedBytes), link);
+        Upload upload = below.create(name, AgeChunks.storedBytes(expectedBytes), link);
         AgeWriter writer = new AgeWriter(key, subject(name), upload::write);
         return new Upload() {
             @Override
@@ -99,14 +89,14 @@ public final class EncryptedStorage implements ObjectStorage {
     @Override
     public void put(String name, byte[] contents) throws IOException {
         if (PLAIN.contains(name) || contents.length == 0) {
-            storage.put(name, contents);
+            below.put(name, contents);
             return;
         }
         ByteBuffer stored = ByteBuffer.allocate(Math.toIntExact(AgeChunks.storedBytes(contents.length)));
         AgeWriter writer = new AgeWriter(key, subject(name), stored::put);
         writer.write(ByteBuffer.wrap(contents));
         writer.finish();
-        storage.put(name, stored.array());
+        below.put(name, stored.array());
     }
 
     /**
@@ -115,7 +105,7 @@ public final class EncryptedStorage implements ObjectStorage {
      */
     @Override
     public byte[] get(String name) throws IOException {
-        byte[] stored = storage.get(name);
+        byte[] stored = below.get(name);
         if (PLAIN.contains(name)) {
             return stored;
         }
@@ -135,7 +125,7 @@ public final class EncryptedStorage implements ObjectStorage {
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
         if (PLAIN.contains(name) || !to.hasRemaining()) {
-            storage.read(name, position, to);
+            below.read(name, position, to);
             return;
         }
         int start = to.position();
@@ -167,7 +157,7 @@ public final class EncryptedStorage implements ObjectStorage {
     }
 
     private long storedBytes(String name) throws IOException {
-        Info object = storage.info(name);
+        Info object = below.info(name);
         if (object == null) {
             throw new NoSuchFileException(where(name));
         }
@@ -179,7 +169,7 @@ public final class EncryptedStorage implements ObjectStorage {
 
     private byte[] fetch(String name, long from, long end) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(end - from));
-        storage.read(name, from, bytes);
+        below.read(name, from, bytes);
         return bytes.array();
     }
 
@@ -222,9 +212,9 @@ public final class EncryptedStorage implements ObjectStorage {
      */
     @Override
     public void makeDurable(String name) throws IOException {
-        storage.makeDurable(name);
+        below.makeDurable(name);
         opened.remove(name);
-        Info object = ObjectStorage.isContents(name) ? storage.info(name) : null;
+        Info object = ObjectStorage.isContents(name) ? below.info(name) : null;
         try {
             if (object != null && !object.cold() && object.bytes() > AgeKey.HEADER_BYTES) {
                 opened.put(name, open(name, fetch(name, 0, AgeKey.HEADER_BYTES), object.bytes()));
@@ -236,7 +226,7 @@ public final class EncryptedStorage implements ObjectStorage {
 
     @Override
     public @Nullable Info info(String name) throws IOException {
-        Info object = storage.info(name);
+        Info object = below.info(name);
         return object == null ? null : plain(object);
     }
 
@@ -253,86 +243,11 @@ public final class EncryptedStorage implements ObjectStorage {
 
     @Override
     public void forEach(String prefix, Visitor visitor) throws IOException {
-        storage.forEach(prefix, object -> visitor.visit(plain(object)));
+        below.forEach(prefix, object -> visitor.visit(plain(object)));
     }
 
     @Override
     public void forEachAfter(String prefix, String after, Visitor visitor) throws IOException {
-        storage.forEachAfter(prefix, after, object -> visitor.visit(plain(object)));
-    }
-
-    @Override
-    public String location() {
-        return storage.location();
-    }
-
-    @Override
-    public @Nullable Path directory() {
-        return storage.directory();
-    }
-
-    @Override
-    public String identity() {
-        return storage.identity();
-    }
-
-    @Override
-    public boolean isRemote() {
-        return storage.isRemote();
-    }
-
-    @Override
-    public void orderRestore(String name) throws IOException {
-        storage.orderRestore(name);
-    }
-
-    @Override
-    public String whyDeleteFreesNothing() throws IOException {
-        return storage.whyDeleteFreesNothing();
-    }
-
-    @Override
-    public String recoveryAdvice() {
-        return storage.recoveryAdvice();
-    }
-
-    @Override
-    public List<ColdObjectException> pendingRestores() {
-        return storage.pendingRestores();
-    }
-
-    @Override
-    public @Nullable Held tryLock(String name) throws IOException {
-        return storage.tryLock(name);
-    }
-
-    @Override
-    public @Nullable Held tryLock(String name, LockOwner owner) throws IOException {
-        return storage.tryLock(name, owner);
-    }
-
-    @Override
-    public boolean isLocked(String name) throws IOException {
-        return storage.isLocked(name);
-    }
-
-    @Override
-    public long removeLeftovers() throws IOException {
-        return storage.removeLeftovers();
-    }
-
-    @Override
-    public boolean isFull() throws IOException {
-        return storage.isFull();
-    }
-
-    @Override
-    public void delete(Collection<String> names) throws IOException {
-        storage.delete(names);
-    }
-
-    @Override
-    public void close() {
-        storage.close();
+        below.forEachAfter(prefix, after, object -> visitor.visit(plain(object)));
     }
 }

@@ -58,7 +58,7 @@ public final class FileComparison {
                         return null;
                     }
                     if (!file.readFully(part * PART, buffer, bytes)
-                            || !object.matches(part, buffer.asSlice(0, bytes))) {
+                            || !object.table().matches(part, buffer.asSlice(0, bytes))) {
                         return new VolumeFile.Range(part * PART, part * PART + bytes);
                     }
                 }

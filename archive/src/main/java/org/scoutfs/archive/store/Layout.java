@@ -51,9 +51,7 @@ public interface Layout {
     }
 
     /** Whether the contents are on media that only the agent with the drives can read and write. */
-    default boolean needsDrives() {
-        return false;
-    }
+    boolean needsDrives();
 
     /** Returns the name of the host with the drives; empty if none are needed. */
     default String hostWithDrives() throws IOException {

@@ -60,9 +60,8 @@ public final class Neighbours {
      */
     public record Group<K>(List<K> keys, long bytes) {}
 
-    /** Creates the shared state of the readers of some items. A single item has nothing to share. */
     Neighbours(List<Item> items) {
-        this.items = items.size() == 1 ? List.of() : items;
+        this.items = items;
     }
 
     /** Divides items into groups by the best store that has them in a pack. Items that are in no pack are left out. */
@@ -163,10 +162,15 @@ public final class Neighbours {
     }
 
     /** Orders the restore of a cold copy, unless a neighbour that has met the same refusal has done that. */
-    void orderOnce(ColdObjectException cold, StoreSet.Step order) throws IOException {
-        if (!ordered.contains(cold)) {
-            order.run();
-            ordered.add(cold);
+    void orderOnce(Copy copy, ColdObjectException cold, StoreSet stores, CopyAccess access) throws IOException {
+        try {
+            if (!ordered.contains(cold)) {
+                stores.run(copy.store(), () -> access.orderRestore(copy, cold));
+                ordered.add(cold);
+            }
+        } catch (IOException e) {
+            failed(copy.store(), e);
+            throw e;
         }
     }
 
@@ -204,12 +208,11 @@ public final class Neighbours {
     /** Reads copies from where they are now. It throws only if the store is down. */
     private void fetch(ArchiveStore store, List<CopyLocation> locations, CopyAccess access) throws IOException {
         try {
-            Table.Attempt attempt = together -> {
-                Map<CopyLocation, Copy> named = new LinkedHashMap<>();
-                together.forEach(one -> named.put(one.now(), new Copy(store, one.named())));
-                return fetchFromPack(store, named) || access.equals(CopyAccess.EXACT);
-            };
-            List<Table.Located> _ = store.table().follow(locations, attempt);
+            Map<CopyLocation, CopyLocation> sought = new LinkedHashMap<>();
+            locations.forEach(location -> sought.put(location, location));
+            if (!fetchFromPack(store, sought) && !access.equals(CopyAccess.EXACT)) {
+                store.table().follow(sought, moved -> fetchFromPack(store, moved));
+            }
         } catch (ObjectException e) {
             // An encrypted pack also fails for damage in a gap, so the copies may be sound.
         } catch (IOException e) {
@@ -227,7 +230,7 @@ public final class Neighbours {
      *
      * @param named the copies as their items name them, by their locations in this pack
      */
-    private boolean fetchFromPack(ArchiveStore store, Map<CopyLocation, Copy> named) throws IOException {
+    private boolean fetchFromPack(ArchiveStore store, Map<CopyLocation, CopyLocation> named) throws IOException {
         try {
             for (List<CopyLocation> request : divide(named.keySet())) {
                 CopyLocation.Part first = part(request.getFirst());
@@ -237,11 +240,11 @@ public final class Neighbours {
                     int at = (int) (part(now).offset() - first.offset());
                     Fetched own = new Fetched(
                             ByteBuffer.wrap(answer).slice(at, (int) part(now).bytes()));
-                    verify(Objects.requireNonNull(named.get(now)), own);
+                    verify(new Copy(store, Objects.requireNonNull(named.get(now))), own);
                 }
             }
         } catch (ColdObjectException e) {
-            named.values().forEach(copy -> failures.put(copy, e));
+            named.values().forEach(location -> failures.put(new Copy(store, location), e));
         } catch (NoSuchFileException e) {
             return false;
         }

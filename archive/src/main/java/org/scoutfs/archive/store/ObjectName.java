@@ -51,6 +51,6 @@ public record ObjectName(long ino, long version, String digest) {
 
     /** Whether the given contents produce this name. Only for files of at most {@link PackWriter#FILE_BYTES}. */
     public boolean isOf(MemorySegment contents) {
-        return equals(PackWriter.encode(this, contents).name());
+        return equals(ObjectTable.ofSmall(ino, version, contents).name());
     }
 }

@@ -1,15 +1,13 @@
 package org.scoutfs.archive.store;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.Digests;
-import org.scoutfs.archive.store.ObjectFooter.Form;
+import org.scoutfs.archive.store.ObjectTable.Form;
 
 /** Writes one object, part by part. Closing it before {@link #finish} discards the object. Not thread-safe. */
 public final class ObjectWriter implements AutoCloseable {
@@ -20,7 +18,7 @@ public final class ObjectWriter implements AutoCloseable {
     private final Form form;
     private final ObjectTarget target;
     private final Reserve reserve;
-    private final ByteArrayOutputStream table = new ByteArrayOutputStream();
+    private final ObjectTable.Builder table;
     private long size;
     /** The length of the object so far, in bytes. */
     private long written;
@@ -31,6 +29,7 @@ public final class ObjectWriter implements AutoCloseable {
     ObjectWriter(FileVersion file, Form form, ObjectTarget target, Reserve reserve) {
         this.file = file;
         this.form = form;
+        this.table = new ObjectTable.Builder(form);
         this.target = target;
         this.reserve = reserve;
     }
@@ -60,22 +59,21 @@ public final class ObjectWriter implements AutoCloseable {
             addHole(bytes);
             return;
         }
-        if (form != Form.FULL) {
-            table.writeBytes(number(size / ArchiveStore.PART_BYTES));
-        }
+
         if (sum != null) {
             sum.add(part);
         }
-        // The sum of the first part is also its digest.
-        table.writeBytes(sum != null && size == 0 ? sum.digest() : Digests.of(part));
+
         if (form == Form.BLOCKS) {
             writeBlocks(part);
-            table.writeBytes(number(written));
+
         } else if (zero) {
             written += bytes;
         } else {
             write(part.asByteBuffer());
         }
+        // The sum of the first part is also its digest.
+        table.add(size / ArchiveStore.PART_BYTES, sum != null && size == 0 ? sum.digest() : Digests.of(part), written);
         add(bytes, 0);
     }
 
@@ -134,11 +132,11 @@ public final class ObjectWriter implements AutoCloseable {
             return;
         }
         for (long part = 0; part < bytes / ArchiveStore.PART_BYTES; part++) {
-            table.writeBytes(Digests.ofZeros());
+            table.add(0, Digests.ofZeros(), 0);
         }
         int rest = (int) (bytes % ArchiveStore.PART_BYTES);
         if (rest > 0) {
-            table.writeBytes(Digests.of(MemorySegment.ofArray(new byte[rest])));
+            table.add(0, Digests.of(MemorySegment.ofArray(new byte[rest])), 0);
         }
         add(bytes, bytes);
     }
@@ -149,35 +147,11 @@ public final class ObjectWriter implements AutoCloseable {
         written += inObject;
     }
 
-    static byte[] number(long value) {
-        return ByteBuffer.allocate(Long.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(value)
-                .array();
-    }
-
     /** Writes the table, makes the object durable, and returns its location. */
     public CopyLocation finish() throws IOException {
-        byte[] end = endTable();
-        return finish(name(end), end);
-    }
-
-    private byte[] endTable() {
-        if (form != Form.FULL) {
-            table.writeBytes(number(table.size() / form.entryBytes));
-        }
-        table.writeBytes(new ObjectFooter(form, size, file.ino(), file.version()).bytes());
-        return table.toByteArray();
-    }
-
-    private ObjectName name(byte[] end) {
-        return new ObjectName(
-                file.ino(), file.version(), Digests.hex(Digests.sha256().digest(end)));
-    }
-
-    private CopyLocation finish(ObjectName name, byte[] end) throws IOException {
-        write(ByteBuffer.wrap(end));
-        return target.finish(name, end);
+        ObjectTable end = table.finish(file.ino(), file.version(), size);
+        write(ByteBuffer.wrap(end.bytes()));
+        return target.finish(end.name(), end.bytes());
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.backend.ObjectStorage;
-import org.scoutfs.format.Timespec;
 
 /**
  * Writes many small objects into one storage object, a pack. The objects exist only after {@link #finish}; closing the
@@ -52,7 +51,7 @@ public final class PackWriter implements AutoCloseable {
     public record Encoded(ObjectName name, byte[] bytes) {
         /** Returns the file's {@link ContentsSum}, which is the only entry of the object's table. */
         public String sha256() {
-            int end = bytes.length - ObjectFooter.BYTES;
+            int end = bytes.length - ObjectTable.FOOTER_BYTES;
             return Digests.hex(Arrays.copyOfRange(bytes, end - Digests.BYTES, end));
         }
     }
@@ -62,21 +61,7 @@ public final class PackWriter implements AutoCloseable {
      * store.
      */
     public static Encoded encode(FileVersion file, MemorySegment contents) {
-        int size = (int) contents.byteSize();
-        byte[] table = table(file.ino(), file.version(), size, Digests.of(contents));
-        byte[] bytes = new byte[size + table.length];
-        MemorySegment.copy(contents, 0, MemorySegment.ofArray(bytes), 0, size);
-        System.arraycopy(table, 0, bytes, size, table.length);
-        String digest = Digests.hex(Digests.sha256().digest(table));
-        return new Encoded(new ObjectName(file.ino(), file.version(), digest), bytes);
-    }
-
-    /** Returns what follows the contents in the object of a small file: their digest and the footer. */
-    static byte[] table(long ino, long version, long size, byte[] digest) {
-        return ByteBuffer.allocate(Digests.BYTES + ObjectFooter.BYTES)
-                .put(digest)
-                .put(new ObjectFooter(ObjectFooter.Form.FULL, size, ino, version).bytes())
-                .array();
+        return encode(new ObjectName(file.ino(), file.version(), ""), contents);
     }
 
     /**
@@ -84,7 +69,12 @@ public final class PackWriter implements AutoCloseable {
      * only if the contents are the right ones.
      */
     public static Encoded encode(ObjectName name, MemorySegment contents) {
-        return encode(new FileVersion(name.ino(), name.version(), contents.byteSize(), 0, Timespec.ZERO), contents);
+        ObjectTable table = ObjectTable.ofSmall(name.ino(), name.version(), contents);
+        byte[] bytes = ByteBuffer.allocate((int) contents.byteSize() + table.length())
+                .put(contents.asByteBuffer())
+                .put(table.bytes())
+                .array();
+        return new Encoded(table.name(), bytes);
     }
 
     /**

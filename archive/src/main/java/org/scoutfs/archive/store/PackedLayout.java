@@ -10,7 +10,7 @@ import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.backend.RejectedObjectException;
-import org.scoutfs.archive.store.ObjectFooter.Form;
+import org.scoutfs.archive.store.ObjectTable.Form;
 
 /**
  * The layout of directories and buckets: small files may share a {@link PackWriter pack}, and each other file has a
@@ -65,6 +65,11 @@ final class PackedLayout implements Layout {
     }
 
     @Override
+    public boolean needsDrives() {
+        return false;
+    }
+
+    @Override
     public ObjectWriter write(FileVersion file) throws IOException {
         Form form = form(file);
         String suffix = form == Form.BLOCKS ? BLOCKS_SUFFIX : "";
@@ -105,7 +110,7 @@ final class PackedLayout implements Layout {
         if (form == Form.BLOCKS && file.size() >= FileVersion.HUGE_BYTES) {
             contents = file.dataBytes() + parts * DataBlocks.MAP_BYTES;
         }
-        return contents + parts * form.entryBytes + Long.BYTES + ObjectFooter.BYTES;
+        return contents + parts * form.entryBytes + Long.BYTES + ObjectTable.FOOTER_BYTES;
     }
 
     /**
@@ -118,8 +123,12 @@ final class PackedLayout implements Layout {
             throw new ColdObjectException(object.name(), 0, 0);
         }
         CopyLocation.Part part = new CopyLocation.Part(object.name(), 0, object.bytes());
-        return new CopyLocation(
-                StoredObject.name(open(new CopyLocation(new ObjectName(ino, version, ""), part)), ino, version), part);
+        ObjectBytes bytes = open(new CopyLocation(new ObjectName(ino, version, ""), part));
+        ObjectTable table = ObjectTable.read(bytes, ino, version);
+        if (table == null) {
+            throw ObjectTable.wrongEnd(bytes);
+        }
+        return new CopyLocation(table.name(), part);
     }
 
     /** A record without an address names the whole object that is called like its contents. */

@@ -2,15 +2,24 @@ package org.scoutfs.archive.store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.backend.Awaited;
+import org.scoutfs.archive.backend.StoreLink;
 import org.scoutfs.host.Host;
+import org.scoutfs.host.HostClock;
 
-/** Tracks whether one store answers, and how fast. Thread-safe. */
-final class StoreHealth {
+/**
+ * Runs calls to one store on threads that may be abandoned, and tracks whether it answers, and how fast. Thread-safe.
+ */
+public final class StoreHealth {
     /** A store whose calls have made no progress for this long is tried after the other stores. */
     static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -66,8 +75,8 @@ final class StoreHealth {
      */
     synchronized long stalledNanos() {
         long now = host.clock().nanoTime();
-        long progress = store.activity().progress();
-        if (progress != seenProgress || store.activity().isIdle()) {
+        long progress = store.progress();
+        if (progress != seenProgress || progress < 0) {
             seenProgress = progress;
             seenNanos = now;
         }
@@ -90,11 +99,11 @@ final class StoreHealth {
      */
     boolean isOnlyBusy(long waitedNanos) {
         return isOnlyLimited()
-                || !Awaited.isNow() && waitedNanos < StoreSet.TIMEOUT_NANOS && stalledNanos() < 2 * SLOW_NANOS;
+                || !StoreLink.isAwaited() && waitedNanos < StoreSet.TIMEOUT_NANOS && stalledNanos() < 2 * SLOW_NANOS;
     }
 
-    /** Whether the store has failed within the last few seconds. */
-    boolean isPaused() {
+    /** Whether the store has failed a moment ago, so that even a reader without another copy should not try it yet. */
+    public boolean isPaused() {
         return failure != null && host.clock().nanoTime() - failedNanos < PAUSE_NANOS;
     }
 
@@ -168,7 +177,7 @@ final class StoreHealth {
     }
 
     /** Returns the expected duration of the next read. */
-    long expectedNanos() {
+    public long expectedNanos() {
         return whyDown() != null ? Long.MAX_VALUE : stalledNanos() >= SLOW_NANOS ? SLOWEST_NANOS + 1 : readNanos;
     }
 
@@ -188,19 +197,69 @@ final class StoreHealth {
         return alone;
     }
 
-    /** Runs a call on a thread of its own. */
-    void start(Runnable call) throws IOException {
+    /** Runs a call on a thread of its own, unless the store is the only one. */
+    <T> CompletableFuture<T> start(StoreSet.Call<T> call) {
+        if (alone) {
+            return run(call, Runnable::run);
+        }
         if (calls.incrementAndGet() > MAX_CALLS) {
             calls.decrementAndGet();
-            throw new IOException(store.location() + " has not answered " + MAX_CALLS + " requests");
+            return CompletableFuture.failedFuture(
+                    new IOException(store.location() + " has not answered " + MAX_CALLS + " requests"));
         }
-        Runnable handedOver = Awaited.inherit(call);
-        host.threads().platform("archive-call", () -> {
+        CompletableFuture<T> answer =
+                run(call, work -> host.threads().platform("archive-call", StoreLink.inheritAwaited(work)));
+        CompletableFuture<T> _ = answer.whenComplete((_, _) -> calls.decrementAndGet());
+        return answer;
+    }
+
+    static <T> CompletableFuture<T> run(StoreSet.Call<T> call, Executor thread) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        thread.execute(() -> {
             try {
-                handedOver.run();
-            } finally {
-                calls.decrementAndGet();
+                answer.complete(call.run());
+            } catch (IOException | RuntimeException | Error e) {
+                answer.completeExceptionally(e);
             }
         });
+        return answer;
+    }
+
+    /** Waits until one of some calls has ended, and returns whether one has in time. */
+    static boolean awaitAny(HostClock clock, Collection<? extends CompletableFuture<?>> calls, long nanos)
+            throws InterruptedIOException {
+        CompletableFuture<?> any = CompletableFuture.anyOf(calls.toArray(CompletableFuture<?>[]::new));
+        ReentrantLock lock = new ReentrantLock();
+        Condition ended = lock.newCondition();
+        CompletableFuture<?> _ = any.whenComplete((_, _) -> {
+            lock.lock();
+            try {
+                ended.signal();
+            } finally {
+                lock.unlock();
+            }
+        });
+        lock.lock();
+        try {
+            for (long left = nanos; !any.isDone() && left > 0; ) {
+                left = clock.awaitNanos(lock, ended, left);
+            }
+            return any.isDone();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for a store to answer");
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns what an ended call has returned, or throws what it has thrown. */
+    static <T> T result(CompletableFuture<T> call) throws IOException {
+        return switch (call.isCompletedExceptionally() ? call.exceptionNow() : null) {
+            case null -> call.resultNow();
+            case IOException e -> throw e;
+            case RuntimeException e -> throw e;
+            case Throwable e -> throw (Error) e;
+        };
     }
 }

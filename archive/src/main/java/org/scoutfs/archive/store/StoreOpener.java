@@ -2,10 +2,12 @@ package org.scoutfs.archive.store;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.StorageKinds;
@@ -113,29 +115,28 @@ public final class StoreOpener {
     }
 
     private void open(List<Wanted> all, ArchiveSettings settings) throws FsException, IOException {
-        Attempts<Integer, ArchiveStore> attempts = new Attempts<>(host.clock());
-        Attempts.Starter starter = all.size() + opened.size() == 1
-                ? Attempts.Starter.HERE
+        Executor thread = all.size() + opened.size() == 1
+                ? Runnable::run
                 : call -> host.threads().platform("archive-open", call);
-        for (int i = 0; i < all.size(); i++) {
-            Wanted store = all.get(i);
-            attempts.start(i, starter, () -> open(places, store.place, store.id, settings));
-        }
-        Map<Integer, Attempts.Ended<Integer, ArchiveStore>> results = new HashMap<>();
+        List<CompletableFuture<ArchiveStore>> calls = all.stream()
+                .map(store -> StoreHealth.run(() -> open(places, store.place, store.id, settings), thread))
+                .toList();
+        List<CompletableFuture<ArchiveStore>> late = new ArrayList<>(calls);
         long start = host.clock().nanoTime();
         long limit = opened.isEmpty() ? StoreSet.TIMEOUT_NANOS : timeoutNanos;
-        while (results.size() < all.size()) {
-            Attempts.Ended<Integer, ArchiveStore> ended =
-                    attempts.next(start + limit - host.clock().nanoTime());
-            if (ended == null) {
-                break;
+        while (!late.isEmpty()
+                && StoreHealth.awaitAny(
+                        host.clock(), late, start + limit - host.clock().nanoTime())) {
+            late.removeIf(CompletableFuture::isDone);
+            if (calls.stream().anyMatch(call -> call.state() == Future.State.SUCCESS)) {
+                limit = Math.min(limit, host.clock().nanoTime() - start + timeoutNanos);
             }
-            results.put(ended.key(), ended);
-            limit = ended.failure() == null ? Math.min(limit, host.clock().nanoTime() - start + timeoutNanos) : limit;
         }
-        attempts.abandon(ArchiveStore::close);
+        for (CompletableFuture<ArchiveStore> call : late) {
+            CompletableFuture<Void> _ = call.thenAccept(ArchiveStore::close);
+        }
         for (int i = 0; i < all.size(); i++) {
-            add(all.get(i), results.get(i));
+            add(all.get(i), late.contains(calls.get(i)) ? null : calls.get(i));
         }
     }
 
@@ -160,12 +161,12 @@ public final class StoreOpener {
         return store;
     }
 
-    private void add(Wanted wanted, Attempts.@Nullable Ended<Integer, ArchiveStore> result) throws FsException {
+    private void add(Wanted wanted, @Nullable CompletableFuture<ArchiveStore> result) throws FsException {
         try {
             if (result == null) {
                 throw new IOException(StorageKinds.withoutOptions(wanted.place) + " does not answer in time");
             }
-            ArchiveStore store = result.get();
+            ArchiveStore store = StoreHealth.result(result);
             requireDistinctRecordName(store);
             opened.add(store);
             placesById.put(store.id(), wanted.place);

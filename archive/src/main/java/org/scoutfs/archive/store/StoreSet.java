@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -317,7 +318,7 @@ public final class StoreSet implements AutoCloseable {
         return found;
     }
 
-    StoreHealth health(ArchiveStore store) {
+    public StoreHealth health(ArchiveStore store) {
         return Objects.requireNonNull(health.get(store.id()), "the store does not belong to this set");
     }
 
@@ -468,13 +469,12 @@ public final class StoreSet implements AutoCloseable {
     /** Calls a store, and updates its health if the call fails or times out. */
     private <T> T call(ArchiveStore store, long timeoutNanos, Call<T> call) throws IOException {
         StoreHealth own = health(store);
-        Attempts<ArchiveStore, T> attempt = new Attempts<>(host.clock());
-        attempt.start(store, own.isAlone() ? Attempts.Starter.HERE : own::start, call);
-        Attempts.Ended<ArchiveStore, T> ended = attempt.next(timeoutNanos);
-        while (ended == null && own.isOnlyLimited()) {
-            ended = attempt.next(timeoutNanos);
-        }
-        if (ended == null) {
+        CompletableFuture<T> answer = own.start(call);
+        boolean ended;
+        do {
+            ended = StoreHealth.awaitAny(host.clock(), List.of(answer), timeoutNanos);
+        } while (!ended && own.isOnlyLimited());
+        if (!ended) {
             own.recordSlow();
             IOException why = own.timeout(timeoutNanos);
             if (timeoutNanos >= StoreHealth.HANG_NANOS) {
@@ -483,7 +483,7 @@ public final class StoreSet implements AutoCloseable {
             throw why;
         }
         try {
-            return ended.get();
+            return StoreHealth.result(answer);
         } catch (ObjectException e) {
             throw e;
         } catch (IOException e) {
@@ -498,7 +498,7 @@ public final class StoreSet implements AutoCloseable {
      * @throws IOException what {@link Read.Failed} describes
      */
     public CopyReader read(BatchReader.Item item, CopyAccess access) throws IOException {
-        return new CopyReader(this, item, access, new Neighbours(List.of(item)));
+        return new CopyReader(this, item.copies(), item.absent(), item.damage(), access, null);
     }
 
     /** Opens a reader for the given copies, for a caller that does not record damage. */

@@ -46,7 +46,7 @@ public final class Table {
     public static final String FOLDER = "table/";
 
     /** The address of contents that a full store has given up on purpose, although a state names them. */
-    public static final CopyLocation.Part GIVEN_UP = new CopyLocation.Part("given-up", 0, ObjectFooter.BYTES);
+    public static final CopyLocation.Part GIVEN_UP = new CopyLocation.Part("given-up", 0, ObjectTable.FOOTER_BYTES);
 
     private static final Pattern NAME = Pattern.compile(FOLDER + "(\\p{XDigit}{8})-(\\p{XDigit}{16})");
     private static final MergeRule RULE = new MergeRule(4);
@@ -122,19 +122,15 @@ public final class Table {
         void row(Row row) throws IOException;
     }
 
-    /**
-     * A copy that is being looked for.
-     *
-     * @param named the location that its record has
-     * @param now the location that is tried
-     */
-    public record Located(CopyLocation named, CopyLocation now) {}
-
     /** An operation on copies that are all expected in the same storage object. */
     @FunctionalInterface
-    public interface Attempt {
-        /** Returns false if the copies are not there. */
-        boolean succeeds(List<Located> together) throws IOException;
+    interface Attempt {
+        /**
+         * Returns false if the copies are not there.
+         *
+         * @param together the locations to try, each with the location that its record has
+         */
+        boolean succeeds(Map<CopyLocation, CopyLocation> together) throws IOException;
     }
 
     private record Listed(int number, Segment segment) {
@@ -175,41 +171,31 @@ public final class Table {
     }
 
     /**
-     * Runs an attempt for each storage object that some locations name. For the copies that are not there, it runs it
-     * again where the table has them.
-     *
-     * @return the copies that were not found, each with the last location that was tried
+     * Repeats an attempt that has failed where the table has its copies: first by the known rows, then by the latest.
      */
-    public List<Located> follow(Collection<CopyLocation> locations, Attempt attempt) throws IOException {
-        List<Located> left =
-                run(locations.stream().map(at -> new Located(at, at)).toList(), attempt);
-        left = runAtRows(left, attempt);
-        return left.isEmpty() || !refresh() ? left : runAtRows(left, attempt);
+    void follow(Map<CopyLocation, CopyLocation> tried, Attempt attempt) throws IOException {
+        Map<CopyLocation, CopyLocation> left = runAtRows(tried, attempt);
+        if (!left.isEmpty() && refresh()) {
+            runAtRows(left, attempt);
+        }
     }
 
-    private List<Located> runAtRows(List<Located> sought, Attempt attempt) throws IOException {
-        List<Located> lost = new ArrayList<>();
-        List<Located> moved = new ArrayList<>();
-        for (Located one : sought) {
-            CopyLocation row = lookUp(one.named.name());
-            if (row == null || row.equals(one.now)) {
-                lost.add(one);
+    /** Returns the copies that were not found, by the location that was tried last. */
+    private Map<CopyLocation, CopyLocation> runAtRows(Map<CopyLocation, CopyLocation> tried, Attempt attempt)
+            throws IOException {
+        Map<CopyLocation, CopyLocation> lost = new LinkedHashMap<>();
+        Map<String, Map<CopyLocation, CopyLocation>> moved = new LinkedHashMap<>();
+        for (Map.Entry<CopyLocation, CopyLocation> one : tried.entrySet()) {
+            CopyLocation row = lookUp(one.getValue().name());
+            if (row == null || row.equals(one.getKey())) {
+                lost.put(one.getKey(), one.getValue());
             } else {
-                moved.add(new Located(one.named, row));
+                moved.computeIfAbsent(row.object(), _ -> new LinkedHashMap<>()).put(row, one.getValue());
             }
         }
-        lost.addAll(run(moved, attempt));
-        return lost;
-    }
-
-    private static List<Located> run(List<Located> sought, Attempt attempt) throws IOException {
-        Map<String, List<Located>> byObject = new LinkedHashMap<>();
-        sought.forEach(one -> byObject.computeIfAbsent(one.now.object(), _ -> new ArrayList<>())
-                .add(one));
-        List<Located> lost = new ArrayList<>();
-        for (List<Located> together : byObject.values()) {
+        for (Map<CopyLocation, CopyLocation> together : moved.values()) {
             if (!attempt.succeeds(together)) {
-                lost.addAll(together);
+                lost.putAll(together);
             }
         }
         return lost;

@@ -87,7 +87,12 @@ public final class TableCopies {
     public void renew(ObjectStorage.Info stale, CopyLocation copy, List<CopyLocation> index) throws IOException {
         try (StoredObject own = copy.isInPack() ? null : store.openAt(copy, store.layout()::open)) {
             if (own == null || TableCopy.isKept(own.size(), stale.checksum())) {
-                new TableCopy(stale.bytes(), stale.checksum(), own == null ? PackIndex.encode(index) : own.end())
+                new TableCopy(
+                                stale.bytes(),
+                                stale.checksum(),
+                                own == null
+                                        ? PackIndex.encode(index)
+                                        : own.table().bytes())
                         .write(storage, stale.name());
             }
         }

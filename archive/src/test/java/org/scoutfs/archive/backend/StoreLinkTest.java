@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.scoutfs.host.Host;
@@ -75,17 +75,18 @@ class StoreLinkTest {
     @Test
     void aStepThatWasDroppedKeepsItsMemoryUntilItEnds() throws Exception {
         cluster.run(() -> {
-            ListAhead<Integer, Integer> steps = new ListAhead<>(List.of(0, 1, 2, 3), _ -> MIB, number -> {
+            OrderedRequests.Step<Integer, Integer> step = number -> {
                 sleep(number * SECOND);
                 if (number == 2) {
                     throw new IOException("step 2 fails");
                 }
                 return number;
-            });
-            try (Ahead<Integer> ahead = new Ahead<>(link, steps)) {
-                assertThat(ahead.take(0)).isNull();
-                assertThat(ahead.take(1)).isOne();
-                assertThatThrownBy(() -> ahead.take(2)).hasMessage("step 2 fails");
+            };
+            try (OrderedRequests<Integer, Integer> ahead =
+                    new OrderedRequests<>(link, List.of(0, 1, 2, 3), _ -> MIB, step)) {
+                assertThat(ahead.getIfBegun(0)).isNull();
+                assertThat(ahead.getIfBegun(1)).isOne();
+                assertThatThrownBy(() -> ahead.getIfBegun(2)).hasMessage("step 2 fails");
             }
             assertThat(budget.reservedBytes()).isEqualTo(2 * MIB);
             sleep(2 * SECOND);
@@ -94,11 +95,21 @@ class StoreLinkTest {
     }
 
     @Test
-    void nothingIsDoneAheadBeyondAnItemThatMayTakeHours() {
-        ListAhead<Long, Long> steps =
-                new ListAhead<>(List.of(MIB, 0L, MIB, 100 * MIB, MIB, MIB), Long::longValue, n -> n);
-
-        assertThat(LongStream.rangeClosed(1, 6).map(steps::next)).containsExactly(2L, 2L, -1L, -1L, 5L, -1L);
+    void nothingIsDoneAheadBeyondAnItemThatMayTakeHours() throws Exception {
+        List<Long> sizes = List.of(MIB, 0L, MIB, 100 * MIB, MIB, MIB);
+        cluster.run(() -> {
+            List<List<Integer>> begun = new ArrayList<>();
+            try (OrderedRequests<Long, Long> requests = new OrderedRequests<>(link, sizes, Long::longValue, n -> n)) {
+                for (int i = 0; i < sizes.size(); i++) {
+                    assertThat(requests.get(i)).isEqualTo(sizes.get(i));
+                    begun.add(IntStream.range(0, sizes.size())
+                            .filter(requests::isBegun)
+                            .boxed()
+                            .toList());
+                }
+            }
+            assertThat(begun).containsExactly(List.of(2), List.of(2), List.of(), List.of(), List.of(5), List.of());
+        });
     }
 
     private void sleep(long nanos) throws InterruptedIOException {
@@ -120,7 +131,7 @@ class StoreLinkTest {
                     assertThatCode(() -> link.awaitRateLimit(2 * MIB)).doesNotThrowAnyException();
                     started.add(name + " " + Math.round((double) (host.clock().nanoTime() - start) / SECOND));
                 };
-                host.threads().platform(name, () -> Awaited.run(() -> name.equals("program"), transfer));
+                host.threads().platform(name, () -> StoreLink.runAwaited(() -> name.equals("program"), transfer));
                 sleep(SECOND / 100);
             }
             sleep(5 * SECOND);

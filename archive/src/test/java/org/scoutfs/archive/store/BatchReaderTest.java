@@ -23,11 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.TestStorage;
 import org.scoutfs.archive.TestStores;
-import org.scoutfs.archive.backend.Awaited;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.MemoryBudget;
 import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.backend.StoreLink;
 import org.scoutfs.archive.backend.StoreLinks;
 import org.scoutfs.archive.store.BatchReader.Item;
 import org.scoutfs.format.Timespec;
@@ -375,7 +375,7 @@ class BatchReaderTest {
             near.storage.delay = _ -> host.clock().sleep(TimeUnit.HOURS.toNanos(1));
             List<Object> outcomes = new ArrayList<>();
 
-            assertThat(secondsOf(() -> Awaited.run(() -> true, () -> {
+            assertThat(secondsOf(() -> StoreLink.runAwaited(() -> true, () -> {
                         try {
                             outcomes.addAll(readAll(near, far));
                         } catch (IOException e) {

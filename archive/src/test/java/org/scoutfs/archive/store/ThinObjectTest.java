@@ -104,11 +104,11 @@ class ThinObjectTest {
                 assertThat(object.readPart(part, MemorySegment.ofArray(new byte[PART]))
                                 .mismatch(expected))
                         .isEqualTo(-1);
-                assertThat(object.matches(part, expected)).isTrue();
+                assertThat(object.table().matches(part, expected)).isTrue();
             }
             assertThat(storage.reads).hasSize(2);
             assertThat(object.nextStored(3)).isEqualTo(7);
-            assertThat(object.dataBytes()).isEqualTo(1101L * BLOCK + 3 * DataBlocks.MAP_BYTES);
+            assertThat(object.table().dataBytes()).isEqualTo(1101L * BLOCK + 3 * DataBlocks.MAP_BYTES);
         }
     }
 

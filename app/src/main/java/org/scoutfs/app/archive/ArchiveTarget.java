@@ -189,7 +189,8 @@ public final class ArchiveTarget {
      * available to resolve them.
      */
     ArchiveSettings settings() throws FsException {
-        if (!namesVolume() && !stores.isEmpty() && !stores.hasNames()) {
+        boolean optional = !namesVolume() && !stores.isEmpty() && !stores.hasNames();
+        if (optional && stores.bareBuckets().isEmpty()) {
             return ArchiveSettings.NONE;
         }
         String path = mountPath();
@@ -204,6 +205,10 @@ public final class ArchiveTarget {
                 throw new ParameterException(
                         spec.commandLine(), "name a store with --store, or a mounted volume with -p");
             }
+            return ArchiveSettings.NONE;
+        }
+        if (optional && stores.bareBuckets().stream().map(settings::findStore).allMatch(Objects::isNull)) {
+            // The working directory is on a volume that has nothing to do with these stores.
             return ArchiveSettings.NONE;
         }
         stores.forMount(path);

@@ -67,6 +67,17 @@ public final class StoreOptions {
         return stores.stream().anyMatch(StoreOptions::isName);
     }
 
+    /** Returns the buckets that were given without options, which a volume may remember. */
+    List<String> bareBuckets() {
+        return stores.stream().filter(store -> isBareBucket(store, buckets)).toList();
+    }
+
+    private static boolean isBareBucket(String store, S3Options buckets) {
+        return Storages.isRemote(store)
+                && !store.contains("?")
+                && buckets.given().isEmpty();
+    }
+
     private static boolean isName(String store) {
         return KnownStore.NAME.matcher(store).matches() && !Files.isDirectory(NameText.path(store));
     }
@@ -90,9 +101,8 @@ public final class StoreOptions {
     }
 
     static String place(String store, S3Options buckets, ArchiveSettings settings) {
-        boolean bare = Storages.isRemote(store)
-                ? !store.contains("?") && buckets.given().isEmpty()
-                : KnownStore.NAME.matcher(store).matches() && !Storages.holdsStore(store);
+        boolean bare =
+                isBareBucket(store, buckets) || KnownStore.NAME.matcher(store).matches() && !Storages.holdsStore(store);
         KnownStore known = bare ? settings.findStore(store) : null;
         try {
             return known == null ? Storages.fullPlace(store, buckets) : known.place();

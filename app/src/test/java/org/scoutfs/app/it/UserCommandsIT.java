@@ -160,7 +160,7 @@ class UserCommandsIT {
     void othersLearnNothingOfFilesThatTheyCannotRead() throws Exception {
         String output = shell(BOB, """
             ln -s closed/hidden link; ln -s closed dirlink; mkdir bobs; ln -s ../closed bobs/link
-            for command in state sums 'stage --no-wait'; do
+            for command in state 'state --sums' 'stage --no-wait'; do
                 scoutfs archive $command --json closed closed/hidden closed/none open/private link dirlink \\
                     dirlink/hidden open/../closed/hidden bobs 2> /dev/null || true
             done

@@ -55,15 +55,21 @@ class SmallFilesIT {
 
     private void verifiesOnSchedule(TestVolume volume) throws IOException {
         String file = volume.mountPoint().resolve("f0").toString();
-        assertThat(succeeds(volume, "verify", "--report", file)).contains("f0: ", ": verified 2");
+        assertThat(InProcess.run("archive", "state", "--copies", file).out()).contains("f0: ", ": verified 2");
         assertThat(succeeds(volume, "verify", "--budget", "400K")).contains("verified 100 objects", "next run");
-        assertThat(succeeds(volume, "verify", "--report", "--json"))
-                .contains("\"round_copies\":100", "\"complete_round_copies\":500");
+        assertThat(status(volume))
+                .containsPattern("present round: begun .*, 100 sound")
+                .containsPattern("complete round: begun .*, 500 sound");
         assertThat(succeeds(volume, "verify", "--budget", "100G", "--every", "30d", "--max-age", "1y"))
                 .contains("verified 400 objects", "the round is complete");
-        assertThat(succeeds(volume, "verify", "--report"))
-                .contains("complete_round_copies: 500")
-                .doesNotContain("problem");
+        assertThat(status(volume))
+                .containsPattern("complete round: begun .*, 500 sound")
+                .doesNotContain("present round")
+                .doesNotContainPattern("warning .*verif");
+    }
+
+    private static String status(TestVolume volume) {
+        return InProcess.run("status", "--long", volume.mountPoint().toString()).out();
     }
 
     private void keepsAFileWithAWrongSumOut(TestVolume volume) throws IOException {

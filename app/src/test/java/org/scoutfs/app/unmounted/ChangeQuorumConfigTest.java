@@ -103,13 +103,12 @@ class ChangeQuorumConfigTest {
         String meta = images.meta().toString();
 
         assertThatThrownBy(() -> images.mounted(mount -> {})).hasMessageContaining("IPv6 addresses");
-        for (InProcess.Result result : List.of(
-                InProcess.run("check", meta, images.data().toString()),
-                InProcess.run("mounts", meta),
-                InProcess.run("quorum", "status", meta))) {
+        for (InProcess.Result result :
+                List.of(InProcess.run("check", meta, images.data().toString()), InProcess.run("status", meta))) {
             assertThat(result.out() + result.err()).contains("IPv6 addresses", "scoutfs change-quorum-config");
-            assertThat(result.exitCode()).isZero();
         }
+        assertThat(InProcess.run("check", meta, images.data().toString()).exitCode())
+                .isZero();
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         try (BlockDevice device = Images.open(images.meta())) {
             VolumePrinter.print(device, printed, true);
@@ -234,7 +233,7 @@ class ChangeQuorumConfigTest {
                                 images.data().toString())
                         .exitCode())
                 .isZero();
-        assertThat(InProcess.run("quorum", "status", images.meta().toString()).out())
+        assertThat(InProcess.run("status", "--long", images.meta().toString()).out())
                 .contains("no leader", "fenced")
                 .doesNotContain("leads");
 
@@ -259,7 +258,7 @@ class ChangeQuorumConfigTest {
         assertThat(change(images.meta(), "1,127.0.0.1,1").err())
                 .startsWith("mount in quorum slot 1 could still be running.\n")
                 .contains("slot 1 at 203.0.113.1:1 is dead or waits", "change-quorum-config --lost-slot 1");
-        assertThat(InProcess.run("quorum", "status", images.meta().toString()).out())
+        assertThat(InProcess.run("status", "--long", images.meta().toString()).out())
                 .contains("slot 1 is not mounted");
         assertThat(changeWithLost(images, "2").exitCode()).isEqualTo(1);
         for (String absent : List.of("-1", "3", "15")) {

@@ -64,7 +64,7 @@ fails archive release --store far mnt/tree/large
 says "set NAME --key-copy"
 archive store add near "$top/near" --insecure-unencrypted
 fails archive store retire near --to far
-archive store list
+scoutfs status --long mnt || :
 says 'near  *active'
 archive store lose near --force
 fails archive store set far --key-copy keys/far.key
@@ -83,8 +83,8 @@ says 'less protected than before'
 scoutfs status || :
 says 'protects its versions less'
 archive verify --all
-archive store list
-says 'far: .*cannot delete versions'
+scoutfs status --long mnt || :
+says 'cannot delete versions'
 scoutfs support --output support.tar.gz
 before=$(date +%s)
 while (($(date +%s) == before)); do sleep 0.1; done
@@ -141,7 +141,7 @@ cp syslog said
 for command in 'settings --keep-past 0' prune 'store add' restore; do
     says "scoutfs.*login_user=$login uid=0 .*command=scoutfs archive $command"
 done
-fails says 'store list\|dry-run'
+fails says 'scoutfs status\|dry-run'
 tar -xOf support.tar.gz > support
 fails grep -qiF "$(grep ^AGE vault/far.key)" syslog output daemon.log support
 

@@ -99,7 +99,7 @@ public final class Failures {
     }
 
     /**
-     * As it is typed after {@code scoutfs}: of a command within a command, such as {@code quorum status}, both words.
+     * As it is typed after {@code scoutfs}: of a command within a command, such as {@code archive state}, both words.
      */
     static String name(CommandLine line) {
         CommandLine parent = line.getParent();

@@ -1,11 +1,11 @@
 package org.scoutfs.archive.agent;
 
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
-import org.scoutfs.archive.Workers;
 import org.scoutfs.archive.hosts.Batch;
 import org.scoutfs.archive.space.BatchRecalls;
 import org.scoutfs.archive.space.ProgramRecalls;
@@ -36,7 +36,6 @@ final class RecallWork implements AutoCloseable {
     private final AgentOptions options;
     private final AgentLog log;
     private final SessionThreads threads;
-    private final Workers stages;
     private final RecallQueue queue;
     private final ProgramRecalls programs;
     private final RequestedRecalls requests;
@@ -48,6 +47,8 @@ final class RecallWork implements AutoCloseable {
     private long pauseMs;
 
     private long turns;
+
+    private volatile boolean closed;
 
     /** @param servesRequests whether this agent serves the stage requests now */
     RecallWork(
@@ -63,10 +64,18 @@ final class RecallWork implements AutoCloseable {
         this.threads = threads;
         this.pauseMs = options.pollMs();
         RecallQueue.Capacity capacity = new RecallQueue.Capacity(options.stages(), Math.max(1, options.stages() / 2));
-        this.stages = threads.workers("archive-stage", capacity.threads(stores));
-        this.queue = new RecallQueue(staging, stages, capacity, devices.lane());
+
+        this.queue = new RecallQueue(staging, this::startStaging, capacity, devices.lane());
         this.programs = new ProgramRecalls(queue, options.recalls());
         this.requests = new RequestedRecalls(queue, servesRequests);
+    }
+
+    /** The queue limits the number of these threads, and each works for as long as its lane has pieces. */
+    private void startStaging(Runnable work) {
+        if (closed) {
+            throw new RejectedExecutionException("the session has ended");
+        }
+        threads.start("archive-stage", work::run);
     }
 
     /** Whether a file is being staged just now, for a program or a request. */
@@ -146,6 +155,6 @@ final class RecallWork implements AutoCloseable {
 
     @Override
     public void close() {
-        stages.shutdown();
+        closed = true;
     }
 }

@@ -36,7 +36,12 @@ public final class Backoff<K> {
         return pause != null && clock.nanoTime() - pause.endNanos < 0;
     }
 
-    public synchronized void failed(K key) {
+    public void failed(K key) {
+        failed(key, firstNanos, maxNanos);
+    }
+
+    /** Pauses a key within other bounds than the usual ones. */
+    synchronized void failed(K key, long leastNanos, long mostNanos) {
         long now = clock.nanoTime();
         if (now - sweptNanos >= maxNanos) {
             sweptNanos = now;
@@ -44,7 +49,7 @@ public final class Backoff<K> {
         }
         Pause last = pauses.get(key);
         if (last != null || pauses.size() < MAX_KEYS) {
-            long nanos = last == null ? firstNanos : Math.min(maxNanos, 2 * last.nanos);
+            long nanos = Math.clamp(last == null ? 0 : 2 * last.nanos, leastNanos, mostNanos);
             pauses.put(key, new Pause(now + nanos, nanos));
         }
     }

@@ -70,7 +70,7 @@ public final class BulkStage implements AutoCloseable {
     /**
      * Creates the staging run of a command.
      *
-     * @param acceptsOlder whether the copy of an older data version may be staged; see {@link Sources}
+     * @param acceptsOlder whether the copy of an older data version may be staged; see {@link Staging#acceptsOlder}
      */
     public BulkStage(ArchiveContext context, boolean acceptsOlder) throws FsException {
         this.volume = context.volume();
@@ -131,7 +131,7 @@ public final class BulkStage implements AutoCloseable {
         requested = true;
         for (List<Long> thawed = run.awaitRestores(); !thawed.isEmpty(); thawed = run.awaitRestores()) {
             volume.sync();
-            queue.recaller().forgetCold();
+            staging.coldObjects.clear();
             for (int from = 0; from < thawed.size(); from += BATCH) {
                 thawed.subList(from, Math.min(thawed.size(), from + BATCH))
                         .forEach(ino -> batch.add(new Named(ino, null)));

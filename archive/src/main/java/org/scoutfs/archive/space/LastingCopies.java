@@ -11,10 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.rules.FileStatus;
-import org.scoutfs.archive.rules.RecallMark;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Copy;
 import org.scoutfs.archive.store.FailureDomain;
 import org.scoutfs.archive.store.Setting;
 import org.scoutfs.archive.store.StoreSet;
@@ -146,7 +146,7 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
         // A copy from which the file was staged has been read. The online parts of a released file were all staged.
         if (copies.isEmpty()
                 || file.state().offline() > 0
-                || copies.stream().anyMatch(copy -> !isOnTape(copy) || RecallMark.names(file.facts(), copy))) {
+                || copies.stream().anyMatch(copy -> !isOnTape(copy) || Copy.wasRecalled(file.facts(), copy))) {
             return null;
         }
         Map<ArchiveStore, List<String>> unread = new LinkedHashMap<>();

@@ -14,6 +14,7 @@ import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.volume.Pressure;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
@@ -146,7 +147,8 @@ public final class ProgramRecalls {
             } else if (queue.recalls() < MAX_FILES || queue.waiting(uid, RecallQueue.Priority.PROGRAM) < USER_FILES) {
                 turns.incrementAndGet();
                 awaitedBytes.put(ino, wait.getValue());
-                OfflineFile offline = file == null ? OfflineFile.unknown(ino) : staging.offline(file);
+                OfflineFile offline =
+                        file == null ? OfflineFile.unknown(ino) : OfflineFile.of(file, staging.stores.all());
                 if (!queue.recall(offline, wait.getValue(), uid, listener)) {
                     awaitedBytes.remove(ino);
                 }
@@ -160,8 +162,8 @@ public final class ProgramRecalls {
      */
     private Map<Long, FileFacts> facts(List<Long> inos) throws FsException {
         Map<Long, FileFacts> facts = new HashMap<>();
-        if (!recalls || staging.stores().all().size() > 1) {
-            staging.files().facts(inos, (_, _) -> {}).forEach(file -> facts.put(file.ino(), file));
+        if (!recalls || staging.stores.all().size() > 1) {
+            staging.indexes.facts(inos, false, (_, _) -> {}).forEach(file -> facts.put(file.ino(), file));
         }
         return facts;
     }
@@ -250,7 +252,7 @@ public final class ProgramRecalls {
         try {
             if (staging.loadRequests.request(indexes, ino, mark, awaitedBytes.getOrDefault(ino, 0L))) {
                 IndexMark ahead = new IndexMark(IndexMark.Kind.STAGE, mark.high(), LoadRequests.NO_PROGRAM);
-                List<Long> neighbours = readsAhead(uid) ? readAhead.onSameMedium(indexes, ino, uid) : List.of();
+                List<Long> neighbours = readsAhead(uid) ? readAhead.onSameMedium(ino, uid) : List.of();
                 indexes.change(
                         neighbours.stream()
                                 .map(other -> AttributeChange.add(other, ahead))
@@ -266,7 +268,7 @@ public final class ProgramRecalls {
     }
 
     private void fail(long ino, String why) throws FsException {
-        int failed = volume.failWaiting(ino, 0, Long.MAX_VALUE & -BLOCK);
+        int failed = volume.failWaiting(ino, 0, VolumeFile.EVERYTHING);
         log.count(AgentCount.WAITS_FAILED, failed);
         log.problem("cannot stage " + volume.name(ino) + ", "
                 + Counted.of(failed, "waiting operation fails", "waiting operations fail") + ": " + why);

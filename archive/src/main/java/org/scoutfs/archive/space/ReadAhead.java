@@ -17,7 +17,6 @@ import java.util.function.Predicate;
 import org.scoutfs.archive.store.DamagedCopies;
 import org.scoutfs.archive.store.Neighbours;
 import org.scoutfs.archive.store.PackWriter;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
 
@@ -114,23 +113,23 @@ final class ReadAhead {
      * For a larger file, only the neighbours are queued.
      */
     void recall(long ino, int uid) throws FsException, IOException {
-        VolumeIndexes indexes = staging.indexes();
-        List<FileFacts> found = indexes.facts(List.of(ino), true, (_, _) -> {});
+
+        List<FileFacts> found = staging.indexes.facts(List.of(ino), true, (_, _) -> {});
         if (found.isEmpty() || found.getFirst().links().isEmpty()) {
             return;
         }
         FileFacts facts = found.getFirst();
-        OfflineFile wanted = staging.offline(facts);
+        OfflineFile wanted = OfflineFile.of(facts, staging.stores.all());
         if (!isBatched(wanted)) {
             if (isSingle(wanted)) {
-                startSingles(indexes, facts, wanted, uid);
+                startSingles(facts, wanted, uid);
             }
             return;
         }
         remember(List.of(wanted));
         long startNanos = staging.clock.nanoTime();
         int window = grow(WALK_NANOS, areas(uid, facts, wanted));
-        List<OfflineFile> files = window == 0 ? List.of() : smallNeighbours(indexes, facts, window, MAX_BYTES);
+        List<OfflineFile> files = window == 0 ? List.of() : smallNeighbours(facts, window, MAX_BYTES);
         if (files.stream().anyMatch(this::isRecent) && !staging.space.isAmple(MAX_BYTES)) {
             files = files.stream().filter(file -> !isRecent(file)).toList();
         }
@@ -185,14 +184,14 @@ final class ReadAhead {
      * Queues the neighbours of a larger file for read-ahead. For each neighbour that may be staged it allows twice the
      * size of the wanted file, but only if the data device has ample room.
      */
-    private void startSingles(VolumeIndexes indexes, FileFacts facts, OfflineFile wanted, int uid) throws FsException {
+    private void startSingles(FileFacts facts, OfflineFile wanted, int uid) throws FsException {
         int window = grow(WALK_NANOS, areas(uid, facts, wanted).subList(0, 1));
         long room = Math.min(MAX_SINGLES_BYTES, 2L * window * wanted.bytes());
         while (room > 0 && !staging.space.isAmple(room)) {
             room = room > wanted.bytes() ? room / 2 : 0;
         }
         if (room > 0) {
-            queue.readAhead(neighbours(indexes, facts, window, room, ReadAhead::isSingle), uid);
+            queue.readAhead(neighbours(facts, window, room, ReadAhead::isSingle), uid);
         }
     }
 
@@ -200,17 +199,17 @@ final class ReadAhead {
      * Returns the neighbours in the same tar file that should be requested together with a file whose medium has to be
      * loaded.
      */
-    List<Long> onSameMedium(VolumeIndexes indexes, long ino, int uid) throws FsException {
-        List<FileFacts> found = indexes.facts(List.of(ino), true, (_, _) -> {});
+    List<Long> onSameMedium(long ino, int uid) throws FsException {
+        List<FileFacts> found = staging.indexes.facts(List.of(ino), true, (_, _) -> {});
         if (found.isEmpty() || found.getFirst().links().isEmpty()) {
             return List.of();
         }
         FileFacts facts = found.getFirst();
-        OfflineFile wanted = staging.offline(facts);
+        OfflineFile wanted = OfflineFile.of(facts, staging.stores.all());
         int window = wanted.simple() ? LOADED_FACTOR * grow(LOADED_WALK_NANOS, areas(uid, facts, wanted)) : 0;
         List<OfflineFile> files = window == 0
                 ? List.of()
-                : smallNeighbours(indexes, facts, Math.min(MAX_FILES, window), LOADED_FACTOR * MAX_BYTES).stream()
+                : smallNeighbours(facts, Math.min(MAX_FILES, window), LOADED_FACTOR * MAX_BYTES).stream()
                         .filter(file -> file.objects().equals(wanted.objects()))
                         .toList();
         return staging.space.isAmple(
@@ -246,14 +245,12 @@ final class ReadAhead {
         return files;
     }
 
-    private List<OfflineFile> smallNeighbours(VolumeIndexes indexes, FileFacts of, int window, long maxBytes)
-            throws FsException {
-        return neighbours(indexes, of, window, Math.min(maxBytes, window * BYTES_PER_FILE), OfflineFile::simple);
+    private List<OfflineFile> smallNeighbours(FileFacts of, int window, long maxBytes) throws FsException {
+        return neighbours(of, window, Math.min(maxBytes, window * BYTES_PER_FILE), OfflineFile::simple);
     }
 
     /** Returns the offline neighbours of a file, in the order in which they are expected to be read. */
-    private List<OfflineFile> neighbours(
-            VolumeIndexes indexes, FileFacts of, int window, long maxBytes, Predicate<OfflineFile> kind)
+    private List<OfflineFile> neighbours(FileFacts of, int window, long maxBytes, Predicate<OfflineFile> kind)
             throws FsException {
         Set<Long> siblings = new LinkedHashSet<>(staging.volume.offlineSiblings(of.ino(), window));
         Set<Long> inos = new LinkedHashSet<>(siblings);
@@ -267,8 +264,8 @@ final class ReadAhead {
         inos.removeIf(isStaging::test);
         List<OfflineFile> files = new ArrayList<>();
         long room = maxBytes;
-        for (FileFacts facts : indexes.facts(List.copyOf(inos), false, (_, _) -> {})) {
-            OfflineFile file = staging.offline(facts);
+        for (FileFacts facts : staging.indexes.facts(List.copyOf(inos), false, (_, _) -> {})) {
+            OfflineFile file = OfflineFile.of(facts, staging.stores.all());
             boolean related = siblings.contains(file.ino())
                     || facts.stat().uid() == of.stat().uid();
             // A file with a damaged copy may stay offline, and each recall nearby would fetch it again.
@@ -304,10 +301,7 @@ final class ReadAhead {
                 .toList();
         try {
             for (List<OfflineFile> batch : batches) {
-                if (!(queue.aheadRecaller()
-                                .stageBatch(batch)
-                                .get(batch.getFirst().ino())
-                        instanceof RecallResult.Staged)) {
+                if (!(queue.ahead.stageBatch(batch).get(batch.getFirst().ino()) instanceof RecallResult.Staged)) {
                     // The batch is cold, damaged or lacks room. Do not make the program wait for more failures.
                     return;
                 }

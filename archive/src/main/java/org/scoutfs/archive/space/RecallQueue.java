@@ -1,7 +1,10 @@
 package org.scoutfs.archive.space;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +21,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.StoreLink;
-import org.scoutfs.archive.space.Recaller.Piece;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.StoreSet;
@@ -54,29 +56,19 @@ public final class RecallQueue {
 
     private final Staging staging;
     private final StoreSet stores;
-    private final Recaller recaller;
-    /** The recaller for read-ahead. It orders no restores from cold storage, because nobody has asked for its files. */
-    private final Recaller aheadRecaller;
+    /** The staging of read-ahead. It orders no restores from cold storage, because nobody has asked for its files. */
+    final Staging ahead;
 
     private final Executor threads;
     private final Capacity capacity;
     private final RecallLane loading;
     private final Map<Priority, Backoff<Long>> retries;
 
-    /** The short pauses of files that programs wait for, and for which room is being made. */
-    private final Backoff<Long> lackingRoom;
-
-    /** The growing pauses of files for which the metadata device has no room. Each try fetches their contents. */
-    private final Backoff<Long> lackingMetadata;
-
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /**
-     * The files and batches that wait to be staged, by route: their priority and stores. The route whose turn it is
-     * comes first.
-     */
-    private final SequencedMap<Route, Turns<Queued>> waiting = new LinkedHashMap<>();
+    /** The pieces that wait, by their route and their user. The route and the user whose turn it is come first. */
+    private final SequencedMap<Route, SequencedMap<Integer, Deque<Piece>>> waiting = new LinkedHashMap<>();
 
     private final Map<Lane, Integer> running = new HashMap<>();
 
@@ -127,9 +119,30 @@ public final class RecallQueue {
         void ended(long ino, int uid, RecallResult result);
     }
 
-    private record Queued(Piece piece, int uid, Priority priority, Listener listener, boolean first) {
-        Queued next(Piece rest) {
-            return new Queued(rest, uid, priority, listener, false);
+    /**
+     * A unit of work: a batch of small files, or one file whose job stages it a slice at a time.
+     *
+     * @param first whether none of it was tried yet
+     */
+    private record Piece(
+            List<OfflineFile> files,
+            @Nullable StageJob job,
+            int uid,
+            Priority priority,
+            Listener listener,
+            boolean first) {
+        Piece next(OfflineFile file, StageJob rest) {
+            return new Piece(List.of(file), rest, uid, priority, listener, false);
+        }
+
+        /** Returns the offline bytes of the files; 0 if they are not known. */
+        long bytes() {
+            return files.stream().mapToLong(OfflineFile::bytes).sum();
+        }
+
+        boolean isAwaited() {
+            return job != null
+                    && (job.isWanted() || listener.isAwaited(files.getFirst().ino()));
         }
     }
 
@@ -138,7 +151,7 @@ public final class RecallQueue {
 
     private record Lane(long store, Priority priority) {}
 
-    private record Running(Queued queued, Lane lane, StoreLink.@Nullable Slot slot) {}
+    private record Running(Piece piece, Lane lane, StoreLink.@Nullable Slot slot) {}
 
     /**
      * Creates a queue.
@@ -149,13 +162,11 @@ public final class RecallQueue {
     public RecallQueue(Staging staging, Executor threads, Capacity capacity, RecallLane loading) {
         this.staging = staging;
         this.stores = staging.stores();
-        this.recaller = new Recaller(staging);
-        this.aheadRecaller = new Recaller(new Staging(staging, CopyAccess.AHEAD));
+        this.ahead = new Staging(staging, CopyAccess.AHEAD);
         this.threads = threads;
         this.capacity = capacity;
         this.loading = loading;
-        this.lackingRoom = new Backoff<>(staging.clock, ROOM_RETRY_NANOS, ROOM_RETRY_NANOS);
-        this.lackingMetadata = new Backoff<>(staging.clock, FIRST_RETRY_NANOS, MAX_METADATA_RETRY_NANOS);
+
         this.retries = Map.of(
                 Priority.PROGRAM,
                 new Backoff<>(staging.clock, PROGRAM_RETRY_NANOS, PROGRAM_RETRY_NANOS),
@@ -167,14 +178,6 @@ public final class RecallQueue {
 
     Staging staging() {
         return staging;
-    }
-
-    Recaller recaller() {
-        return recaller;
-    }
-
-    Recaller aheadRecaller() {
-        return aheadRecaller;
     }
 
     private Backoff<Long> retries(Priority priority) {
@@ -195,8 +198,6 @@ public final class RecallQueue {
     boolean takesRequest(long ino, boolean awaited) {
         return !loading.has(ino, awaited)
                 && !contains(ino)
-                && !lackingRoom.isPaused(ino)
-                && !lackingMetadata.isPaused(ino)
                 && !retries(Priority.REQUEST).isPaused(ino);
     }
 
@@ -216,10 +217,7 @@ public final class RecallQueue {
         if (job != null) {
             job.noteWait(offset);
         }
-        return job == null
-                && !lackingRoom.isPaused(ino)
-                && !lackingMetadata.isPaused(ino)
-                && !retries(Priority.PROGRAM).isPaused(ino);
+        return job == null && !retries(Priority.PROGRAM).isPaused(ino);
     }
 
     /**
@@ -228,11 +226,11 @@ public final class RecallQueue {
      * @return false if read-ahead has just begun to stage the file
      */
     boolean recall(OfflineFile file, long offset, int uid, Listener listener) {
-        StageJob job = new StageJob(staging, file.ino(), offset);
+        StageJob job = new StageJob(staging, file, offset);
         if (recalled.putIfAbsent(file.ino(), job) != null) {
             return false;
         }
-        enqueue(List.of(new Queued(new Piece(List.of(file), job), uid, Priority.PROGRAM, listener, true)), false);
+        enqueue(List.of(new Piece(List.of(file), job, uid, Priority.PROGRAM, listener, true)), false);
         return true;
     }
 
@@ -244,7 +242,8 @@ public final class RecallQueue {
         enqueue(
                 files.stream()
                         .filter(file -> !retries(Priority.AHEAD).isPaused(file.ino()) && requested.add(file.ino()))
-                        .map(file -> new Queued(aheadRecaller.wholeFilePiece(file), uid, Priority.AHEAD, NOBODY, true))
+                        .map(file ->
+                                new Piece(List.of(file), new StageJob(ahead, file), uid, Priority.AHEAD, NOBODY, true))
                         .toList(),
                 false);
         poll();
@@ -264,16 +263,13 @@ public final class RecallQueue {
         List<Piece> pieces = new ArrayList<>();
         for (List<OfflineFile> batch : SmallStaging.batches(staging, List.copyOf(own.values()))) {
             batch.forEach(file -> own.remove(file.ino()));
-            pieces.add(new Piece(batch, null));
+            pieces.add(new Piece(batch, null, uid, Priority.REQUEST, listener, true));
         }
         own.values().stream()
                 .sorted(OfflineFile.STORE_ORDER)
-                .forEach(file -> pieces.add(recaller.wholeFilePiece(file)));
-        enqueue(
-                pieces.stream()
-                        .map(piece -> new Queued(piece, uid, Priority.REQUEST, listener, true))
-                        .toList(),
-                false);
+                .forEach(file -> pieces.add(
+                        new Piece(List.of(file), new StageJob(staging, file), uid, Priority.REQUEST, listener, true)));
+        enqueue(pieces, false);
     }
 
     /**
@@ -294,13 +290,18 @@ public final class RecallQueue {
      *
      * @param first whether they go before the other work of their user
      */
-    private void enqueue(List<Queued> pieces, boolean first) {
+    private void enqueue(List<Piece> pieces, boolean first) {
         lock.lock();
         try {
-            for (Queued queued : first ? pieces.reversed() : pieces) {
-                Route route =
-                        new Route(queued.priority, queued.piece.files.getFirst().stores(stores));
-                waiting.computeIfAbsent(route, _ -> new Turns<>()).add(queued.uid, queued, first);
+            for (Piece piece : first ? pieces.reversed() : pieces) {
+                Route route = new Route(piece.priority, piece.files.getFirst().stores(stores));
+                Deque<Piece> line = waiting.computeIfAbsent(route, _ -> new LinkedHashMap<>())
+                        .computeIfAbsent(piece.uid, _ -> new ArrayDeque<>());
+                if (first) {
+                    line.addFirst(piece);
+                } else {
+                    line.addLast(piece);
+                }
             }
         } finally {
             lock.unlock();
@@ -313,7 +314,8 @@ public final class RecallQueue {
         try {
             return waiting.entrySet().stream()
                     .filter(route -> route.getKey().priority == priority)
-                    .mapToInt(route -> route.getValue().size(uid))
+                    .map(route -> route.getValue().get(uid))
+                    .mapToInt(line -> line == null ? 0 : line.size())
                     .sum();
         } finally {
             lock.unlock();
@@ -350,25 +352,20 @@ public final class RecallQueue {
                 return;
             }
         }
-        evict().forEach(queued -> end(queued, queued.piece.files, new RecallResult.Later(null)));
+        evict().forEach(piece -> end(piece, piece.files, new RecallResult.Later(null)));
     }
 
     private void work(Running first) {
-        for (Running piece = first; piece != null; ) {
-            Running now = piece;
+        for (Running next = first; next != null; ) {
+            Running now = next;
             try (StoreLink.Slot _ = now.slot) {
-                StoreLink.runAwaited(() -> isAwaited(now.queued), () -> run(now));
+                StoreLink.runAwaited(now.piece::isAwaited, () -> run(now));
             }
-            piece = take(piece.lane);
-            if (piece != null) {
+            next = take(now.lane);
+            if (next != null) {
                 poll();
             }
         }
-    }
-
-    private static boolean isAwaited(Queued queued) {
-        StageJob job = queued.piece.job;
-        return job != null && (job.isWanted() || queued.listener.isAwaited(job.ino()));
     }
 
     /**
@@ -389,13 +386,8 @@ public final class RecallQueue {
                 boolean isExtra = count >= lane.priority.assured;
                 StoreLink.Slot slot = isExtra && count < capacity(lane) ? slot(route, lane) : null;
                 if (isExtra ? slot != null : count < capacity(lane)) {
-                    Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route));
-                    Queued next = pieces.next();
-                    if (!pieces.isEmpty()) {
-                        waiting.put(route, pieces);
-                    }
                     running.merge(lane, 1, Integer::sum);
-                    return new Running(next, lane, slot);
+                    return new Running(nextInTurn(route), lane, slot);
                 }
             }
             return null;
@@ -404,9 +396,27 @@ public final class RecallQueue {
         }
     }
 
+    /** Removes the next piece of a route, and puts its user and the route behind the others. */
+    private Piece nextInTurn(Route route) {
+        SequencedMap<Integer, Deque<Piece>> users = Objects.requireNonNull(waiting.remove(route));
+        Deque<Piece> line = users.pollFirstEntry().getValue();
+        Piece next = line.remove();
+        if (!line.isEmpty()) {
+            users.put(next.uid, line);
+        }
+        if (!users.isEmpty()) {
+            waiting.put(route, users);
+        }
+        return next;
+    }
+
     private StoreLink.@Nullable Slot slot(Route route, Lane lane) {
         ArchiveStore store = stores.store(lane.store);
-        long bytes = Objects.requireNonNull(waiting.get(route)).peek().piece.bytes();
+        long bytes = Objects.requireNonNull(waiting.get(route))
+                .firstEntry()
+                .getValue()
+                .element()
+                .bytes();
         return store == null || bytes > MAX_EXTRA_BYTES
                 ? null
                 : store.links()
@@ -415,7 +425,9 @@ public final class RecallQueue {
     }
 
     private Lane lane(Route route) {
-        return new Lane(route.stores.isEmpty() ? 0 : stores.best(route.stores).id(), route.priority);
+        Comparator<ArchiveStore> fastest =
+                Comparator.comparingLong(store -> stores.health(store).expectedNanos());
+        return new Lane(route.stores.stream().min(fastest).map(ArchiveStore::id).orElse(0L), route.priority);
     }
 
     /**
@@ -434,17 +446,15 @@ public final class RecallQueue {
      * Removes and returns the requests and read-aheads whose stores are all down. While they are queued, the same
      * user's other requests would not be read from the index.
      */
-    private List<Queued> evict() {
+    private List<Piece> evict() {
         lock.lock();
         try {
-            List<Queued> evicted = new ArrayList<>();
+            List<Piece> evicted = new ArrayList<>();
             for (Route route : List.copyOf(waiting.keySet())) {
                 if (route.priority != Priority.PROGRAM
                         && route.stores.stream()
                                 .allMatch(store -> stores.stalledNanos(store) > 0 && stores.isDown(store))) {
-                    for (Turns<Queued> pieces = Objects.requireNonNull(waiting.remove(route)); !pieces.isEmpty(); ) {
-                        evicted.add(pieces.next());
-                    }
+                    Objects.requireNonNull(waiting.remove(route)).values().forEach(evicted::addAll);
                 }
             }
             return evicted;
@@ -454,34 +464,32 @@ public final class RecallQueue {
     }
 
     private void run(Running now) {
-        Queued queued = now.queued;
-        List<OfflineFile> files = queued.piece.files;
-        StageJob job = queued.piece.job;
+        Piece piece = now.piece;
+        OfflineFile file = piece.files.getFirst();
+        StageJob job = piece.job;
         try {
             if (job == null) {
-                measure(now, runBatch(queued));
+                measure(now, runBatch(piece));
                 return;
             }
-            if (queued.first && queued.priority == Priority.AHEAD && recalled.putIfAbsent(job.ino(), job) != null) {
+            if (piece.first && piece.priority == Priority.AHEAD && recalled.putIfAbsent(file.ino(), job) != null) {
                 // The file is already being staged for a program, so it need not be read ahead.
-                requested.remove(job.ino());
+                requested.remove(file.ino());
                 return;
             }
-            if (queued.first && queued.priority == Priority.PROGRAM) {
-                queued.listener.starting(files.getFirst().ino(), queued.uid);
+            if (piece.first && piece.priority == Priority.PROGRAM) {
+                piece.listener.starting(file.ino(), piece.uid);
             }
-            job.yieldOnlyIf(() -> isContended(now.lane));
-            RecallResult result =
-                    (queued.priority == Priority.AHEAD ? aheadRecaller : recaller).stageSlice(queued.piece);
+            RecallResult result = job.stageSlice(() -> isContended(now.lane));
             measure(now, result instanceof RecallResult.Staged && job.hasRead());
             if (result == null) {
                 // A request continues before the next one starts, so that each file is read in one go.
-                enqueue(List.of(queued.next(queued.piece)), queued.priority != Priority.PROGRAM);
+                enqueue(List.of(piece.next(file, job)), piece.priority != Priority.PROGRAM);
             } else {
-                end(queued, files, toLane(queued, files.getFirst(), result));
+                end(piece, piece.files, toLane(piece, file, result));
             }
         } catch (FsException | IOException e) {
-            end(queued, files, new RecallResult.Later(e));
+            end(piece, piece.files, new RecallResult.Later(e));
         }
     }
 
@@ -495,33 +503,33 @@ public final class RecallQueue {
         }
     }
 
-    private static void measure(Running piece, boolean staged) {
-        if (staged && piece.slot != null && piece.queued.piece.bytes() > 0) {
-            piece.slot.moved(piece.queued.piece.bytes());
+    private static void measure(Running now, boolean staged) {
+        if (staged && now.slot != null && now.piece.bytes() > 0) {
+            now.slot.moved(now.piece.bytes());
         }
     }
 
     /** Stages a batch, and returns whether all its files are online. Each file that has no result yet gets a job. */
-    private boolean runBatch(Queued queued) throws FsException, IOException {
-        Map<Long, RecallResult> results = recaller.stageBatch(queued.piece.files);
-        List<Queued> jobs = new ArrayList<>();
-        for (OfflineFile file : queued.piece.files) {
+    private boolean runBatch(Piece piece) throws FsException, IOException {
+        Map<Long, RecallResult> results = staging.stageBatch(piece.files);
+        List<Piece> jobs = new ArrayList<>();
+        for (OfflineFile file : piece.files) {
             RecallResult result = results.get(file.ino());
             if (result == null) {
-                jobs.add(queued.next(recaller.wholeFilePiece(file)));
+                jobs.add(piece.next(file, new StageJob(staging, file)));
             } else {
-                end(queued, List.of(file), toLane(queued, file, result));
+                end(piece, List.of(file), toLane(piece, file, result));
             }
         }
         enqueue(jobs, true);
         return jobs.isEmpty() && results.values().stream().allMatch(RecallResult.Staged.class::isInstance);
     }
 
-    private RecallResult toLane(Queued queued, OfflineFile file, RecallResult result) {
+    private RecallResult toLane(Piece piece, OfflineFile file, RecallResult result) {
         try {
             return result instanceof RecallResult.Unloaded(UnloadedException where)
-                            && queued.priority == Priority.REQUEST
-                            && loading.add(file, where, queued.listener.isAwaited(file.ino()))
+                            && piece.priority == Priority.REQUEST
+                            && loading.add(file, where, piece.listener.isAwaited(file.ino()))
                     ? new RecallResult.InLane()
                     : result;
         } catch (IOException e) {
@@ -529,28 +537,32 @@ public final class RecallQueue {
         }
     }
 
-    private boolean awaitsRoom(Queued queued, OfflineFile file) {
+    private boolean awaitsRoom(Piece piece, OfflineFile file) {
         return staging.context().pressure().expectsRoom()
-                && (queued.priority == Priority.PROGRAM || queued.listener.isAwaited(file.ino()));
+                && (piece.priority == Priority.PROGRAM || piece.listener.isAwaited(file.ino()));
     }
 
-    private void end(Queued queued, List<OfflineFile> files, RecallResult result) {
+    private void end(Piece piece, List<OfflineFile> files, RecallResult result) {
+        Backoff<Long> retries = retries(piece.priority);
         for (OfflineFile file : files) {
             switch (result) {
-                case RecallResult.Later later when later.lacksMetadata() -> lackingMetadata.failed(file.ino());
                 case RecallResult.Later later
-                when later.lacksRoom() && awaitsRoom(queued, file) -> lackingRoom.failed(file.ino());
-                case RecallResult.Cold _, RecallResult.Unloaded _, RecallResult.Later _ ->
-                    retries(queued.priority).failed(file.ino());
-                default -> retries(queued.priority).succeeded(file.ino());
+                when later.lacksMetadata() ->
+                    // Each try fetches the contents.
+                    retries.failed(file.ino(), FIRST_RETRY_NANOS, MAX_METADATA_RETRY_NANOS);
+                case RecallResult.Later later
+                when later.lacksRoom() && awaitsRoom(piece, file) ->
+                    retries.failed(file.ino(), ROOM_RETRY_NANOS, ROOM_RETRY_NANOS);
+                case RecallResult.Cold _, RecallResult.Unloaded _, RecallResult.Later _ -> retries.failed(file.ino());
+                default -> retries.succeeded(file.ino());
             }
             try {
-                queued.listener.ended(file.ino(), queued.uid, result);
+                piece.listener.ended(file.ino(), piece.uid, result);
             } finally {
-                if (queued.piece.job != null) {
-                    recalled.remove(file.ino(), queued.piece.job);
+                if (piece.job != null) {
+                    recalled.remove(file.ino(), piece.job);
                 }
-                if (queued.priority != Priority.PROGRAM) {
+                if (piece.priority != Priority.PROGRAM) {
                     requested.remove(file.ino());
                 }
             }

@@ -1,15 +1,21 @@
 package org.scoutfs.archive.space;
 
+import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.StoreHealth;
 import org.scoutfs.archive.store.UnloadedException;
+import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.FailureMark;
 
-/** The result of trying to stage one file. */
+/** The result of trying to stage one file. Its static methods decide which failures are permanent. */
 public sealed interface RecallResult {
     /**
      * Staging is done: everything that the archive has of the file is online or, if the file does not fit, everything
@@ -77,4 +83,61 @@ public sealed interface RecallResult {
      * @param inPart whether only a part has failed, and the rest of the file was staged
      */
     record Failed(FailureMark mark, String why, boolean inPart) implements RecallResult {}
+
+    /** Returns the result for a file that should not be tried now; null if it may be tried. */
+    static @Nullable RecallResult heldUp(Staging staging, OfflineFile file) {
+        if (staging.coldObjects.isPaused(file.objects())) {
+            return new Cold(file.objects());
+        }
+        List<ArchiveStore> stores = file.stores(staging.stores);
+        boolean down =
+                !stores.isEmpty() && stores.stream().map(staging.stores::health).allMatch(StoreHealth::isPaused);
+        return down || staging.stop.getAsBoolean() ? new Later(null) : null;
+    }
+
+    /** Returns the result for a file whose copies cannot be read now, but may be later. */
+    static RecallResult unavailable(Staging staging, OfflineFile file, IOException why) {
+        if (why instanceof UnloadedException where) {
+            return new Unloaded(where);
+        }
+        if (why instanceof ColdObjectException) {
+            staging.coldObjects.failed(file.objects());
+            return new Cold(file.objects());
+        }
+        return new Later(why);
+    }
+
+    /**
+     * Turns an error of the volume into a result. A waiting program keeps waiting after any such error: only lost
+     * contents make it fail.
+     *
+     * @param neededBytes how much room the rest of the file needs
+     * @throws FsException if the mount has ended
+     */
+    static RecallResult refused(Staging staging, FsException e, boolean awaited, long neededBytes) throws FsException {
+        if (!staging.volume.isAlive()) {
+            throw e;
+        }
+        if (Volume.isGone(e)) {
+            return new Changed();
+        }
+        if (e.errno() == Errno.ENOSPC && awaited) {
+            if (staging.space.isAmple(ArchiveStore.PART_BYTES)) {
+                return new Later(e, true);
+            }
+            // Demand room, because the blocks that count as free may be held by other mounts.
+            staging.space.demand(ArchiveStore.PART_BYTES, StageSpace.Claim.AWAITED);
+        }
+        FailureMark forGood = awaited
+                ? null
+                : switch (e.errno()) {
+                    case ENOSPC -> {
+                        Volume.Space space = staging.volume.space();
+                        yield neededBytes > space.totalBytes() - space.reserveBytes() ? FailureMark.TOO_LARGE : null;
+                    }
+                    case EPERM, EACCES, EINVAL, EFBIG -> FailureMark.STAGE_REFUSED;
+                    default -> null;
+                };
+        return forGood == null ? new Later(e) : new Failed(forGood, Failures.reason(e), false);
+    }
 }

@@ -24,11 +24,11 @@ import org.scoutfs.archive.hosts.SharedQueue;
 import org.scoutfs.archive.rules.ContentSums;
 import org.scoutfs.archive.rules.FileStatus;
 import org.scoutfs.archive.rules.FileStatuses;
-import org.scoutfs.archive.rules.RecallMark;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.Stub;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Copy;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -506,7 +506,7 @@ public final class Releaser {
                 file.facts()
                         .marks(IndexMark.Kind.RELEASE)
                         .forEach(mark -> marks.add(AttributeChange.remove(file.ino(), mark)));
-                marks.addAll(RecallMark.removal(file.facts()));
+                marks.addAll(Copy.removeRecallMark(file.facts()));
                 // Update the file's share of the total of offline bytes now. Otherwise the review of marks would change
                 // the file again, and so cause another catalog update.
                 marks.addAll(ContentSums.offline(file.facts(), file.state().offline() + result.blocks));

@@ -256,7 +256,10 @@ public final class RequestedRecalls {
         for (SharedQueue.Returned<OfflineFile> one : waiting.takeReturned()) {
             if (one.done()) {
                 // Note the use here, because the mover's own note arrives only seconds later, through the stores.
-                staging.stores().recordUse(one.file().ino(), staging.context().nowSeconds());
+                staging.stores
+                        .all()
+                        .forEach(store -> store.uses()
+                                .add(one.file().ino(), staging.context().nowSeconds()));
                 ended.add(new Ended(one.file().ino(), one.line(), new RecallResult.Staged()));
             } else {
                 waiting.addLocal(one.line(), one.file());
@@ -386,7 +389,7 @@ public final class RequestedRecalls {
             switch (file.result) {
                 case RecallResult.Staged _, RecallResult.Changed _ -> over.add(file.ino);
                 case RecallResult.Failed failed -> {
-                    queue.recaller().reportFailed(file.ino, failed);
+                    staging.reportFailed(file.ino, failed);
                     failures.put(file.ino, failed.mark());
                     over.add(file.ino);
                     incomplete = true;

@@ -4,18 +4,18 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.backend.ColdObjectException;
+import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.store.BatchReader;
 import org.scoutfs.archive.store.Copy;
@@ -59,23 +59,23 @@ final class SmallStaging {
 
     private static SequencedMap<Long, BatchReader.Item> items(Staging staging, Collection<OfflineFile> files) {
         SequencedMap<Long, BatchReader.Item> items = new LinkedHashMap<>();
-        files.forEach(file -> items.put(file.ino(), staging.sources().item(file)));
+        files.forEach(file -> items.put(file.ino(), file.item(staging.volume)));
         return items;
     }
 
     /**
-     * Reads and stages simple files, in the order of the list. It passes over those that have no room, that have
-     * changed, or that consist of zeros and so have to become holes.
-     *
-     * @param failed receives the files that could not be read
-     * @return the files that are online now
+     * Reads and stages {@linkplain OfflineFile#simple simple} files in the order of the list, and returns their results
+     * by inode number. A file without a result needs a job: it has no room, has changed, or consists of zeros and so
+     * has to become a hole. Or its copies are damaged, and only its present records can show whether it has others.
      */
-    Set<Long> stage(List<OfflineFile> batch, BiConsumer<OfflineFile, IOException> failed)
-            throws FsException, IOException {
-        Set<Long> done = new HashSet<>();
+    Map<Long, RecallResult> stage(List<OfflineFile> files) throws FsException, IOException {
+        Map<Long, RecallResult> results = new HashMap<>();
+        List<OfflineFile> batch = new ArrayList<>(files);
+        batch.removeIf(file -> results.computeIfAbsent(file.ino(), _ -> RecallResult.heldUp(staging, file)) != null);
         if (!staging.space.hasRoom(batch.stream().mapToLong(OfflineFile::bytes).sum(), StageSpace.Claim.REQUEST)) {
-            return done;
+            return results;
         }
+        Set<Long> done = new HashSet<>();
         List<Copy> sources = new ArrayList<>();
         List<StagedFile> call = new ArrayList<>();
         long callBytes = 0;
@@ -85,10 +85,15 @@ final class SmallStaging {
                 OfflineFile file = batch.get(i);
                 try (Read read = reader.take(file.ino())) {
                     if (read instanceof Read.Failed(IOException why)) {
-                        failed.accept(file, why);
+                        if (!(why instanceof DamagedObjectException)) {
+                            results.put(file.ino(), RecallResult.unavailable(staging, file, why));
+                        }
                         faults += why instanceof ObjectException && !(why instanceof ColdObjectException) ? 1 : 0;
-                    } else if (add(file, read.orThrow(), call)) {
-                        sources.add(Objects.requireNonNull(read.orThrow().last()));
+                    } else if (read instanceof CopyReader source
+                            && source.whole() instanceof byte[] contents
+                            && !Digests.isZero(MemorySegment.ofArray(contents))) {
+                        sources.add(OfflineFile.noteRead(staging, file.ino(), source, 0, true));
+                        call.add(new StagedFile(file.ino(), source.version(), MemorySegment.ofArray(contents)));
                         callBytes += file.bytes();
                     }
                 }
@@ -101,18 +106,9 @@ final class SmallStaging {
         }
         done.addAll(write(call));
         sources.removeIf(source -> !done.contains(source.location().name().ino()));
-        staging.markRecalled(sources);
-        return done;
-    }
-
-    /** Adds a file that was read to the next call, unless it consists of zeros. Returns whether it did. */
-    private boolean add(OfflineFile file, CopyReader source, List<StagedFile> call) {
-        byte[] contents = source.whole();
-        if (contents == null || Digests.isZero(MemorySegment.ofArray(contents))) {
-            return false;
-        }
-        staging.noteRead(file.ino(), source, 0, true);
-        return call.add(new StagedFile(file.ino(), source.version(), MemorySegment.ofArray(contents)));
+        OfflineFile.markRecalled(staging, sources);
+        done.forEach(ino -> results.put(ino, new RecallResult.Staged()));
+        return results;
     }
 
     private Set<Long> write(List<StagedFile> files) throws FsException {
@@ -126,7 +122,7 @@ final class SmallStaging {
         Set<Long> done = staging.marks.stage(files, seconds);
         for (StagedFile file : files) {
             if (done.contains(file.ino())) {
-                staging.stores().recordUse(file.ino(), seconds);
+                staging.stores.all().forEach(store -> store.uses().add(file.ino(), seconds));
                 staging.log.troubles().clear(ArchiveTrouble.LOST, file.ino());
                 staging.log.count(AgentCount.BYTES_STAGED, file.contents().byteSize());
             }

@@ -1,30 +1,30 @@
 package org.scoutfs.archive.space;
 
+import static org.scoutfs.archive.volume.VolumeFile.BLOCK;
+
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
-import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.space.StageSpace.Claim;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Copy;
-import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyReader;
 import org.scoutfs.archive.store.OfflineContents;
-import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.host.HostClock;
+import org.scoutfs.error.Reason;
+import org.scoutfs.format.FailureMark;
 import org.scoutfs.libc.PageMemory;
 
 /**
@@ -33,11 +33,10 @@ import org.scoutfs.libc.PageMemory;
  *
  * <p>The job works in slices, so that a few large files cannot occupy all threads while small files wait.
  */
-final class StageJob {
-    /** The offset to pass if no program waits. The job then stages the whole file, or nothing if it does not fit. */
-    static final long WHOLE = -1;
+public final class StageJob {
 
-    private static final int BLOCK = 4096;
+    private static final long WHOLE = -1;
+
     private static final long PART = ArchiveStore.PART_BYTES;
     private static final int MIN_SLICE_PARTS = 32;
     private static final int MAX_SLICE_PARTS = 1024;
@@ -54,36 +53,16 @@ final class StageJob {
     /** The maximum number of attempts to write one part of a file whose data version keeps rising. */
     private static final int MAX_ATTEMPTS = 100;
 
-    private static final long END_OF_ANY_FILE = Long.MAX_VALUE & -BLOCK;
-
-    /** How a slice ended. */
-    enum Outcome {
-        /**
-         * The job is done: everything that the archive has is online or, if the file does not fit, everything that a
-         * program waits for and that has room.
-         */
-        DONE,
-        /** There is more to do. */
-        AGAIN,
-        STOPPED
-    }
-
     private final Staging staging;
     private final Volume volume;
-    private final Sources sources;
-    private final StoreSet stores;
-    private final CopyAccess access;
-    private final HostClock clock;
-    private final AgentLog log;
-    private final BooleanSupplier stop;
     private final StageSpace space;
+    private final OfflineFile planned;
     private final long ino;
     private final boolean recall;
 
     private volatile long wantedByte;
     private volatile boolean wanted;
     private long sliceParts = MIN_SLICE_PARTS;
-    private BooleanSupplier othersWait = () -> true;
     private @Nullable StagePlan plan;
     /** The data version that the offline blocks had when {@code plan} was made. */
     private long plannedVersion;
@@ -94,6 +73,7 @@ final class StageJob {
     /** The size of the copy without its holes. */
     private long storedBytes;
 
+    /** How much room the rest of the file needed when the last slice began. */
     private long neededBytes;
 
     /**
@@ -108,45 +88,34 @@ final class StageJob {
      */
     private long windowEnd;
 
-    /** The copy that the file's {@link org.scoutfs.archive.rules.RecallMark} names. */
+    /** The copy that the file's {@linkplain Copy#recallMark mark} names. */
     private @Nullable Copy marked;
 
     private int rounds;
     private boolean fallbackLogged;
+
+    /** Why a part of the file cannot be staged; null if no damage was found. */
     private @Nullable String damage;
 
-    /**
-     * Creates the job for one file.
-     *
-     * @param wantedByte the offset that a program waits for, or {@link #WHOLE}
-     */
-    StageJob(Staging staging, long ino, long wantedByte) {
+    /** Creates a job that stages the whole file, or nothing if it does not fit. */
+    public StageJob(Staging staging, OfflineFile file) {
+        this(staging, file, WHOLE);
+    }
+
+    /** @param wantedByte the offset that a program waits for */
+    StageJob(Staging staging, OfflineFile file, long wantedByte) {
         this.staging = staging;
         this.volume = staging.volume;
-        this.sources = staging.sources();
-        this.stores = staging.stores();
-        this.access = staging.access;
         this.space = staging.space;
-        this.clock = staging.clock;
-        this.log = staging.log;
-        this.stop = staging.stop;
-        this.ino = ino;
+        this.planned = file;
+        this.ino = file.ino();
         this.wantedByte = wantedByte;
         this.recall = wantedByte != WHOLE;
     }
 
-    long ino() {
-        return ino;
-    }
-
     /** Whether a program on this host or on another one waits for the file. */
-    boolean isAwaited() {
+    private boolean isAwaited() {
         return recall || windowParts >= 0;
-    }
-
-    /** Lets each slice go on while no other file waits for its turn, so that its transfers do not run dry. */
-    void yieldOnlyIf(BooleanSupplier othersWait) {
-        this.othersWait = othersWait;
     }
 
     /** Notes that a program waits for this offset, so that it is staged next. */
@@ -165,40 +134,83 @@ final class StageJob {
         return storedBytes > 0;
     }
 
-    /** Returns how much room the rest of the file needed when the last slice began. */
-    long neededBytes() {
-        return neededBytes;
+    /**
+     * Stages the next slice of the file.
+     *
+     * @return the file's result; null if more slices are needed
+     * @throws FsException if the mount has ended
+     */
+    public @Nullable RecallResult stageSlice() throws FsException {
+        return stageSlice(() -> true);
     }
 
-    /** Returns why a part of the file cannot be staged; null if no damage was found. */
+    /** @param othersWait while it is false, the slice goes on, so that its transfers do not run dry */
     @Nullable
-    String damage() {
-        return damage;
+    RecallResult stageSlice(BooleanSupplier othersWait) throws FsException {
+        RecallResult held = RecallResult.heldUp(staging, planned);
+        try {
+            if (held != null || !advance(othersWait)) {
+                return held;
+            }
+        } catch (DamagedObjectException e) {
+            return lost(Reason.of(e), false);
+        } catch (IOException e) {
+            return RecallResult.unavailable(staging, planned, e);
+        } catch (FsException e) {
+            return RecallResult.refused(staging, e, isAwaited(), neededBytes);
+        }
+        if (damage != null) {
+            return lost(damage, true);
+        }
+        staging.log.troubles().clear(ArchiveTrouble.LOST, ino);
+        return new RecallResult.Staged();
+    }
+
+    private RecallResult lost(String why, boolean inPart) throws FsException {
+        staging.lost.report(ino, why);
+        return new RecallResult.Failed(FailureMark.LOST, why, inPart);
+    }
+
+    /** Stages all slices for {@link Staging#stageNow}, also of a file that changes a few times. */
+    void stageAll() throws IOException, FsException {
+        boolean done = false;
+        for (int changes = 0; !done; ) {
+            try {
+                done = advance(() -> true) || staging.stop.getAsBoolean();
+            } catch (FsException e) {
+                if (e.errno() != Errno.ESTALE || !volume.isOpenable(ino) || ++changes > ROUNDS_MAX) {
+                    throw e;
+                }
+            }
+        }
+        if (damage != null) {
+            throw new DamagedObjectException(damage);
+        }
     }
 
     /**
-     * Stages the next slice of the file.
+     * Stages one slice, and returns whether the job is {@linkplain RecallResult.Staged done}.
      *
      * @throws DamagedObjectException if the archive has no usable copy of the file
      * @throws IOException if the store does not answer
      * @throws FsException if the volume refuses the contents; ESTALE if the file has no name any more, or has changed
      *     and must be checked again
      */
-    Outcome stageSlice() throws IOException, FsException {
+    private boolean advance(BooleanSupplier othersWait) throws IOException, FsException {
         try (VolumeFile file = volume.open(ino, Volume.Access.WRITE)) {
             VolumeFile.State state = file.state();
             if (!state.regular() || state.offline() == 0) {
-                return Outcome.DONE;
+                return true;
             }
             current = state;
             if (state.size() <= PART) {
                 // Check the room first, because opening a small copy already reads it.
                 checkRoom(file, state.offline() * BLOCK);
             }
-            OfflineContents released = sources.releasedContents(ino, file, state);
-            try (CopyReader source = sources.open(ino, file, released, access);
+            OfflineContents released = OfflineFile.contents(staging, ino, file, state);
+            try (CopyReader source = OfflineFile.open(staging, ino, file, released, staging.stores.all());
                     Arena arena = Arena.ofConfined()) {
-                return stageSlice(file, released, source, arena);
+                return advance(file, released, source, arena, othersWait);
             }
         }
     }
@@ -222,7 +234,8 @@ final class StageJob {
         space.demand(Math.min(needed, volume.space().totalBytes() / 4), Claim.AHEAD);
     }
 
-    private Outcome stageSlice(VolumeFile file, OfflineContents released, CopyReader source, Arena arena)
+    private boolean advance(
+            VolumeFile file, OfflineContents released, CopyReader source, Arena arena, BooleanSupplier othersWait)
             throws IOException, FsException {
         StagePlan parts = plan;
         boolean begins = parts == null;
@@ -245,14 +258,14 @@ final class StageJob {
         boolean partial = inWindow || recall && !space.hasRoom(2 * needed, Claim.AHEAD);
         if (partial && !inWindow) {
             if (wantedByte < 0) {
-                return Outcome.DONE;
+                return true;
             }
             // Demand room for the next parts. The demand also makes the agent that releases learn how far programs have
             // read.
             space.demand(READ_AHEAD_PARTS * PART, Claim.AHEAD);
         }
         long limit = inWindow ? Math.min(windowParts, sliceParts) : partial ? READ_AHEAD_PARTS : sliceParts;
-        long startNanos = clock.nanoTime();
+        long startNanos = staging.clock.nanoTime();
         for (int i = 0; i < limit; i++) {
             // A recall whose rest no longer fits ends its slice, so that the next one stages only what is awaited.
             if (i > 0
@@ -268,10 +281,10 @@ final class StageJob {
                 break;
             }
             if (partial && !isInWindow(next, offset, i == 0, source.size())) {
-                return Outcome.DONE;
+                return true;
             }
-            if (stop.getAsBoolean()) {
-                return Outcome.STOPPED;
+            if (staging.stop.getAsBoolean()) {
+                return false;
             }
             long bytes = source.nextStored(next.first()) == next.first() ? Math.min(PART, needed) : 0;
             // A file whose staging has begun may exceed the high watermark. A small file is checked against the
@@ -281,7 +294,7 @@ final class StageJob {
             if (bytes > 0 && !space.reserve(bytes, claim)) {
                 FsException full = space.demandAndFail(bytes, claim);
                 if (isAwaited() && i > 0) {
-                    return Outcome.DONE;
+                    return true;
                 }
                 throw full;
             }
@@ -295,14 +308,16 @@ final class StageJob {
             windowParts -= inWindow ? 1 : 0;
         }
         if (!parts.isDone()) {
-            long tookNanos = Math.max(1, clock.nanoTime() - startNanos);
+            long tookNanos = Math.max(1, staging.clock.nanoTime() - startNanos);
             sliceParts = Math.clamp(limit * SLICE_NANOS / tookNanos, MIN_SLICE_PARTS, MAX_SLICE_PARTS);
-            return partial && windowParts <= 0 ? Outcome.DONE : Outcome.AGAIN;
+            return partial && windowParts <= 0;
         }
         if (damage != null) {
-            return Outcome.DONE;
+            return true;
         }
-        stores.recordUse(ino, clock.wallTime().seconds());
+        staging.stores
+                .all()
+                .forEach(store -> store.uses().add(ino, staging.clock.wallTime().seconds()));
         VolumeFile.State now = file.state();
         if (now.offline() > 0 && source.version() == released.version()) {
             zeroFrom(file, VolumeFile.wholeBlocks(source.size()), buffer);
@@ -310,13 +325,13 @@ final class StageJob {
         }
         if (now.offline() > 0
                 && !file.offline(0, now.size()).isEmpty()
-                && sources.releasedContents(ino, file, now).version() == released.version()) {
+                && OfflineFile.contents(staging, ino, file, now).version() == released.version()) {
             // Blocks are offline again, so start over, unless the file does not fit: they may then have been released
             // behind its reader.
-            return partial ? Outcome.DONE : restart(now);
+            return partial || restart(now);
         }
-        log.count(AgentCount.FILES_STAGED, 1);
-        return Outcome.DONE;
+        staging.log.count(AgentCount.FILES_STAGED, 1);
+        return true;
     }
 
     /**
@@ -335,7 +350,7 @@ final class StageJob {
      * and an interrupted release leaves them offline.
      */
     private void zeroFrom(VolumeFile file, long from, MemorySegment buffer) throws FsException, IOException {
-        if (punch(file, from, END_OF_ANY_FILE) || from >= current.size()) {
+        if (punch(file, from, VolumeFile.EVERYTHING) || from >= current.size()) {
             return;
         }
         buffer.fill((byte) 0);
@@ -347,10 +362,10 @@ final class StageJob {
     }
 
     /** Starts over, because the file was released while it was being staged. Fails after {@link #ROUNDS_MAX} rounds. */
-    private Outcome restart(VolumeFile.State state) throws FsException {
+    private boolean restart(VolumeFile.State state) throws FsException {
         plan = null;
         if (++rounds < ROUNDS_MAX) {
-            return Outcome.AGAIN;
+            return false;
         }
         throw new FsException(
                 Errno.EAGAIN,
@@ -411,16 +426,15 @@ final class StageJob {
         } catch (DamagedObjectException e) {
             damage = e.getMessage();
             int failed = volume.failWaiting(ino, offset, PART);
-            log.count(AgentCount.WAITS_FAILED, failed);
-            log.problem("cannot stage part of " + volume.name(ino) + ", "
+            staging.log.count(AgentCount.WAITS_FAILED, failed);
+            staging.log.problem("cannot stage part of " + volume.name(ino) + ", "
                     + Counted.of(failed, "waiting operation fails", "waiting operations fail") + ": " + e.getMessage());
             return;
         }
-        Copy from = Objects.requireNonNull(source.last());
-        staging.noteRead(ino, source, part.first(), damage == null && !fallbackLogged);
+        Copy from = OfflineFile.noteRead(staging, ino, source, part.first(), damage == null && !fallbackLogged);
         fallbackLogged |= source.lastDamage() != null;
         if (!from.equals(marked) && from.location().name().ino() == ino) {
-            staging.markRecalled(List.of(from));
+            OfflineFile.markRecalled(staging, List.of(from));
             marked = from;
         }
         if (Digests.isZero(contents) && punch(file, offset, offset + PART)) {
@@ -438,7 +452,7 @@ final class StageJob {
             long count = Math.min(range.to(), current.size()) - range.from();
             if (count > 0) {
                 file.stage(current.version(), range.from(), bytes.asSlice(range.from() - offset, count));
-                log.count(AgentCount.BYTES_STAGED, count);
+                staging.log.count(AgentCount.BYTES_STAGED, count);
             }
         });
     }
@@ -469,7 +483,7 @@ final class StageJob {
                     throw e;
                 }
                 current = file.state();
-                if (sources.releasedContents(ino, file, current).version() != plannedVersion) {
+                if (OfflineFile.contents(staging, ino, file, current).version() != plannedVersion) {
                     throw new FsException(Errno.ESTALE, "it has changed while it was staged", e);
                 }
             }

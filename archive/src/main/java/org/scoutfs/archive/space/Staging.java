@@ -4,36 +4,42 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.rules.FileStatuses;
-import org.scoutfs.archive.rules.RecallMark;
 import org.scoutfs.archive.store.ArchiveStore;
-import org.scoutfs.archive.store.Copy;
+import org.scoutfs.archive.store.BatchReader;
 import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyReader;
+import org.scoutfs.archive.store.OfflineContents;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.volume.Pressure;
 import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
-import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
-import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 
 /** The objects that all staging work of one process on one mount shares. Thread-safe. */
 public final class Staging {
-    private static final int MAX_CHANGES = 3;
+    /**
+     * The time between two checks whether an object has been restored from cold storage, which takes minutes to hours.
+     */
+    private static final long COLD_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final IndexMark OWN_REQUEST = new IndexMark(IndexMark.Kind.STAGE, 0, LoadRequests.NO_PROGRAM);
 
     final Volume volume;
+    final VolumeIndexes indexes;
+    final StoreSet stores;
     final HostClock clock;
     final AgentLog log;
     final BooleanSupplier stop;
@@ -43,20 +49,27 @@ public final class Staging {
     final LostFiles lost;
     final CopyAccess access;
 
+    /**
+     * Whether an administrator vouches that offline blocks without a record have the contents of an object with their
+     * inode number and data version, or else of the last archived version.
+     */
+    final boolean acceptsOlder;
+
+    /**
+     * The objects that were just found cold. Their files are not tried for a while, because one request shows that a
+     * whole pack is cold.
+     */
+    final Backoff<String> coldObjects;
+
     private final ArchiveContext context;
     private final FileStatuses files;
-    private final Sources sources;
+
     private final OnlineReads onlineReads;
 
     public Staging(ArchiveContext context) throws FsException {
         this(context, false);
     }
 
-    /**
-     * Creates the shared objects.
-     *
-     * @param acceptsOlder whether the copy of an older data version may be staged; see {@link Sources}
-     */
     public Staging(ArchiveContext context, boolean acceptsOlder) throws FsException {
         this.context = context;
         this.volume = context.volume();
@@ -64,7 +77,10 @@ public final class Staging {
         this.log = context.log();
         this.stop = context.stop();
         this.files = new FileStatuses(context);
-        this.sources = new Sources(context, acceptsOlder);
+        this.indexes = files.indexes();
+        this.stores = context.stores();
+        this.acceptsOlder = acceptsOlder;
+        this.coldObjects = new Backoff<>(clock, COLD_NANOS, COLD_NANOS);
         this.space = new StageSpace(volume, clock, context.pressure());
         this.loadRequests = new LoadRequests(clock);
         this.marks = new PlannedMarks(context);
@@ -88,7 +104,10 @@ public final class Staging {
         this.log = others.log;
         this.stop = context.stop();
         this.files = others.files;
-        this.sources = others.sources;
+        this.indexes = others.indexes;
+        this.stores = others.stores;
+        this.acceptsOlder = others.acceptsOlder;
+        this.coldObjects = new Backoff<>(clock, COLD_NANOS, COLD_NANOS);
         this.space = others.space;
         this.loadRequests = others.loadRequests;
         this.marks = others.marks;
@@ -111,7 +130,7 @@ public final class Staging {
     }
 
     public StoreSet stores() {
-        return context.stores();
+        return stores;
     }
 
     public HostClock clock() {
@@ -127,7 +146,7 @@ public final class Staging {
     }
 
     public VolumeIndexes indexes() {
-        return files.indexes();
+        return indexes;
     }
 
     /** Returns a snapshot of the room for staging, for a lane that chooses among many files. */
@@ -156,8 +175,42 @@ public final class Staging {
         return onlineReads;
     }
 
-    public Sources sources() {
-        return sources;
+    public Staging sources() {
+        return this;
+    }
+
+    public BatchReader.Item item(OfflineFile file) {
+        return file.item(volume);
+    }
+
+    /**
+     * Opens a reader for the given contents from all stores except {@code not}, in order to copy them into that store.
+     * That store itself is read only for what it has inherited. It does not wait for stores that are down.
+     *
+     * @throws UnloadedException if the copy is on tape, so that the file has to be staged first
+     */
+    public CopyReader openElsewhere(long ino, VolumeFile file, OfflineContents contents, ArchiveStore not)
+            throws IOException, FsException {
+        List<ArchiveStore> others =
+                stores.all().stream().filter(store -> store.id() != not.id()).toList();
+        CopyReader reader = OfflineFile.open(new Staging(this, CopyAccess.BACKGROUND), ino, file, contents, others);
+        try {
+            reader.requireLoaded();
+            return reader;
+        } catch (IOException e) {
+            reader.close();
+            throw e;
+        }
+    }
+
+    /** Stages small files together, as {@link SmallStaging#stage} describes. */
+    public Map<Long, RecallResult> stageBatch(List<OfflineFile> files) throws FsException, IOException {
+        return new SmallStaging(this).stage(files);
+    }
+
+    /** Logs that the request for a file has failed for good. */
+    public void reportFailed(long ino, RecallResult.Failed failed) {
+        log.problem("cannot stage " + volume.name(ino) + ", the request for it fails: " + failed.why());
     }
 
     /**
@@ -183,38 +236,12 @@ public final class Staging {
 
     /** Asks for the release of files that were staged only to be copied. A user's stage request withdraws that. */
     public void requestRelease(Collection<Long> inos) throws FsException {
-        change(inos.stream()
-                .map(ino -> AttributeChange.add(ino, new IndexMark(IndexMark.Kind.RELEASE, 0, IndexMark.FOR_COPY)))
-                .toList());
-    }
-
-    /**
-     * Notes that a part was just read for staging, so that a release soon afterwards need not read it again.
-     *
-     * @param logsDamage whether to log it if the reader has avoided a damaged copy
-     */
-    void noteRead(long ino, CopyReader source, long part, boolean logsDamage) {
-        Copy from = Objects.requireNonNull(source.last());
-        from.store().staged().add(from.location(), part, context.nowSeconds());
-        DamagedObjectException avoided = source.lastDamage();
-        if (avoided != null && logsDamage) {
-            log.problem("a copy of " + volume.name(ino) + " is damaged, so another store is used; 'scoutfs archive"
-                    + " verify --repair' replaces it: " + Reason.of(avoided));
-        }
-    }
-
-    /** Notes from which copies files are staged. With one store, that matters to their next release only on tape. */
-    void markRecalled(List<Copy> sources) throws FsException {
-        if (stores().all().size() + stores().missing().size() > 1
-                || stores().settings().stores().size() > 1
-                || sources.stream().anyMatch(copy -> copy.store().layout().needsDrives())) {
-            change(sources.stream().map(RecallMark::of).toList());
-        }
-    }
-
-    /** Sets marks without which files only stay online for longer. */
-    private void change(List<AttributeChange> marks) throws FsException {
-        indexes().change(marks, (_, _) -> {});
+        indexes.change(
+                inos.stream()
+                        .map(ino ->
+                                AttributeChange.add(ino, new IndexMark(IndexMark.Kind.RELEASE, 0, IndexMark.FOR_COPY)))
+                        .toList(),
+                (_, _) -> {});
     }
 
     /**
@@ -227,7 +254,7 @@ public final class Staging {
      */
     public void stageNow(long ino) throws IOException, FsException {
         try {
-            stage(ino);
+            new StageJob(this, OfflineFile.unknown(ino)).stageAll();
         } catch (UnloadedException e) {
             requestLoad(ino);
             throw e;
@@ -236,25 +263,6 @@ public final class Staging {
 
     /** Stages a file like {@link #stageNow}, but sets no stage request, and does not wait for a store that is down. */
     public void stageInBackground(long ino) throws IOException, FsException {
-        new Staging(this, CopyAccess.BACKGROUND).stage(ino);
-    }
-
-    private void stage(long ino) throws IOException, FsException {
-        StageJob job = new StageJob(this, ino, StageJob.WHOLE);
-        for (int changes = 0; ; ) {
-            try {
-                if (job.stageSlice() != StageJob.Outcome.AGAIN) {
-                    break;
-                }
-            } catch (FsException e) {
-                if (e.errno() != Errno.ESTALE || !volume.isOpenable(ino) || ++changes > MAX_CHANGES) {
-                    throw e;
-                }
-            }
-        }
-        String damage = job.damage();
-        if (damage != null) {
-            throw new DamagedObjectException(damage);
-        }
+        new StageJob(new Staging(this, CopyAccess.BACKGROUND), OfflineFile.unknown(ino)).stageAll();
     }
 }

@@ -91,7 +91,7 @@ public final class CopyReader implements PartSource, Read {
     }
 
     /** Opens the first copy that can be read. {@link BatchReader.Item} describes the parameters. */
-    CopyReader(
+    public CopyReader(
             StoreSet stores,
             List<Copy> copies,
             @Nullable IOException absent,

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -388,11 +387,6 @@ public final class StoreSet implements AutoCloseable {
                 .orElse("");
     }
 
-    /** Whether a store has failed a moment ago, so that even a reader without another copy should not try it yet. */
-    public boolean isPaused(ArchiveStore store) {
-        return health(store).isPaused();
-    }
-
     /** Returns for how long none of a store's calls has ended. The figure is accurate only if the caller polls. */
     public long stalledNanos(ArchiveStore store) {
         return health(store).stalledNanos();
@@ -425,16 +419,6 @@ public final class StoreSet implements AutoCloseable {
                         store -> !store.storage().isRemote() || store.layout().needsDrives()))
                 .map(store -> store.links().down())
                 .orElseGet(StoreLink::serial);
-    }
-
-    /**
-     * Returns the best store to read from. Unlike {@link #bestFirst}, it does not change the speed estimates of the
-     * stores.
-     */
-    public ArchiveStore best(List<ArchiveStore> some) {
-        Map<ArchiveStore, Long> expected = new HashMap<>();
-        some.forEach(store -> expected.put(store, health(store).expectedNanos()));
-        return Collections.min(some, Comparator.comparing(expected::get));
     }
 
     /**
@@ -521,11 +505,6 @@ public final class StoreSet implements AutoCloseable {
                         + "; an agent will write them later: " + Reason.of(e));
             }
         }
-    }
-
-    /** Notes that a file was staged, so that it is not released again soon. */
-    public void recordUse(long ino, long seconds) {
-        stores.forEach(store -> store.uses().add(ino, seconds));
     }
 
     @Override

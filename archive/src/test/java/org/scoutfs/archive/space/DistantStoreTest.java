@@ -124,9 +124,9 @@ class DistantStoreTest {
     @ValueSource(booleans = {false, true})
     void aLargeFileEndsItsTurnOnlyIfAnotherWaits(boolean othersWait) throws Exception {
         f.run(() -> {
-            StageJob job = new StageJob(f.staging, f.released(1, 33 * PART).getFirst(), StageJob.WHOLE);
-            job.yieldOnlyIf(() -> othersWait);
-            assertThat(job.stageSlice()).isEqualTo(othersWait ? StageJob.Outcome.AGAIN : StageJob.Outcome.DONE);
+            StageJob job = new StageJob(
+                    f.staging, OfflineFile.unknown(f.released(1, 33 * PART).getFirst()));
+            assertThat(job.stageSlice(() -> othersWait)).isEqualTo(othersWait ? null : new RecallResult.Staged());
         });
     }
 

@@ -54,6 +54,9 @@ public final class Stores {
     /** The first poll also loads classes, which takes many seconds on a busy host. */
     private static final long START_TIMEOUT_MS = 20_000;
 
+    /** Reading a store takes a dozen requests, so one that needs longer hangs. Counting files may take much longer. */
+    private static final long MAX_STORE_MS = 40_000;
+
     /** A service that polls all day gives a bucket this rest. A poll takes about a dozen requests. */
     public static final long SERVICE_REST_MS = 300_000;
 
@@ -216,8 +219,8 @@ public final class Stores {
         });
         long startMs = started ? 0 : source.startTimeoutMs();
         started = true;
-        long storeMs = timeoutMs + startMs;
-        long volumeMs = urgent ? Math.min(storeMs, 2 * timeoutMs) : storeMs;
+        long storeMs = Math.min(timeoutMs, MAX_STORE_MS) + startMs;
+        long volumeMs = urgent ? Math.min(timeoutMs + startMs, 2 * timeoutMs) : timeoutMs + startMs;
         pollNanos = source.nanos();
         boolean answered = questions.ask(calls, volumeMs).size() == calls.size();
         // A host that was slow with the lists needs longer for the stores, which are several times the work.
@@ -301,20 +304,21 @@ public final class Stores {
                 states.addCall(ofStores, path, () -> source.progress(target));
             }
             if (comparisons.isDue(path) || !mountPoints.equals(compared)) {
-                comparisons.addCall(
-                        Storages.isRemote(path) ? ofStores : ofMounts,
-                        path,
-                        () -> source.compare(target, mountPoints, detailed));
+                comparisons.addCall(ofMounts, path, () -> source.compare(target, mountPoints, detailed));
             }
         }
         compared = mountPoints;
         if (!targets.isEmpty()) {
             mountPoints.values().forEach(path -> disks.addCall(ofMounts, path, () -> source.disk(path)));
         }
-        long deadline = TimedCalls.deadline(storeMs);
-        TimedCalls.Asked<Boolean> storePolls = questions.begin(ofStores);
-        var _ = questions.ask(ofMounts, volumeMs);
-        storePolls.await(deadline);
+        long deadline = TimedCalls.deadline(volumeMs);
+        TimedCalls.Asked<Boolean> withVolumes = questions.begin(ofMounts);
+        var _ = questions.ask(ofStores, storeMs);
+        // A store that hangs would hold up its comparison too.
+        targets.stream()
+                .filter(target -> states.recent(target.shown).cause() != null)
+                .forEach(target -> withVolumes.tasks().remove(comparisons.callName(target.shown)));
+        withVolumes.await(deadline);
     }
 
     private StoreFacts facts(Target target, Map<Long, String> mountPoints, Map<String, Fact<VolumeArchive>> archives) {
@@ -442,9 +446,13 @@ public final class Stores {
                     : last.fact;
         }
 
+        String callName(String key) {
+            return action + " " + key;
+        }
+
         /** Adds a call that keeps its answer here, even if that comes too late for the present poll. */
         void addCall(Map<String, Callable<Boolean>> calls, String key, Question<T> question) {
-            calls.put(action + " " + key, () -> {
+            calls.put(callName(key), () -> {
                 try {
                     known.put(key, new Answer<>(new Fact.Known<>(question.ask()), source.nanos()));
                 } catch (FsException | IOException | RuntimeException e) {

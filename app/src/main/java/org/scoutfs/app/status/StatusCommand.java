@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeOnExecutionException = 3)
 public final class StatusCommand extends WatchCommand {
-    /** With --long, which other warnings refer to, a slow store or volume has this long for its answer. */
+    /** With --long, which other warnings refer to, a slow volume has this long for its answer. */
     private static final long PATIENT_MS = 600_000;
 
     @Parameters(
@@ -62,7 +62,7 @@ public final class StatusCommand extends WatchCommand {
             names = {"-l", "--long"},
             description =
                     "Also show the quorum slots, who waits for which files, the files with troubles, and each store's"
-                            + " key, upkeep and agents. Wait up to ten minutes for a slow store.")
+                            + " key, upkeep and agents. Wait up to ten minutes for a slow volume.")
     private boolean detailed;
 
     @Option(

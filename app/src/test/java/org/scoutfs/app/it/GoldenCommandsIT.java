@@ -220,8 +220,6 @@ class GoldenCommandsIT {
                 .isZero();
         Map<String, List<String>> words = new TreeMap<>();
         words.put("archive settings", List.of("-p", at("/")));
-        words.put("archive status", List.of("-p", at("/"), "--store", store));
-        words.put("archive store list", List.of("-p", at("/")));
         words.put("archive store set", List.of("-p", at("/"), "disk"));
         words.put("counters", List.of(controlDirectory()));
         words.put("data-waiting", List.of("-I", "0", "-B", "0", "-p", at("/")));
@@ -233,9 +231,7 @@ class GoldenCommandsIT {
         words.put("ino-path", List.of("-p", at("/"), "2561"));
         words.put("list-hidden-xattrs", List.of(at("/tags/t1")));
         words.put("locks", List.of(at("/")));
-        words.put("mounts", List.of(volume.meta().toString()));
         words.put("print", List.of("-S", volume.meta().toString()));
-        words.put("quorum status", List.of(volume.meta().toString()));
         words.put("quota report", List.of("-p", at("/")));
         words.put("quota-list", List.of("-p", at("/")));
         words.put("read-xattr-index", List.of("-p", at("/")));
@@ -279,12 +275,12 @@ class GoldenCommandsIT {
                         // RestoreIT, as does 'archive undelete', see UserHistoryIT. The other commands for users need
                         // an agent, see UserCommandsIT; 'archive verify' needs copies, and 'tape status' devices.
                         .filter(command -> !List.of(
-                                        "archive deleted",
                                         "archive log",
                                         "archive ls",
                                         "archive pin",
                                         "archive release",
                                         "archive restore",
+                                        "archive rollback",
                                         "archive stage",
                                         "archive state",
                                         "archive verify",
@@ -295,9 +291,7 @@ class GoldenCommandsIT {
                                         "repair",
                                         "scrub",
                                         "status",
-                                        "tape files",
                                         "tape status",
-                                        "tape where",
                                         "top")
                                 .contains(command)))
                 .containsExactlyInAnyOrderElementsOf(listings.keySet());

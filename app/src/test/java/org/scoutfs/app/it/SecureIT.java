@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.InProcess;
 import org.scoutfs.app.SecretSearch;
 import org.scoutfs.app.mount.DaemonLauncher;
@@ -146,7 +147,8 @@ class SecureIT {
         String data = restored.data().toString();
         Programs.succeed(10, List.of("truncate", "-s", "64G", meta, data));
         assertThat(scoutfs("archive", "restore", "--store", store, meta, data)).contains("the new volume is secure");
-        assertThat(scoutfs("secure", "status", meta)).endsWith(" is secure\n");
+        assertThat(Programs.run(60, CommandJvm.command("status", meta)).output())
+                .contains(", secure\n");
         assertThat(SecretSearch.secretOf(restored.meta())).isNotEqualTo(secret);
         for (Path image : List.of(restored.meta(), restored.data())) {
             assertThat(Files.getPosixFilePermissions(image)).isEqualTo(PosixFilePermissions.fromString("rw-------"));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.core.ThrowingRunnable;
@@ -28,6 +29,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.app.CommandJvm;
 import org.scoutfs.app.InProcess;
+import org.scoutfs.archive.TestStatus;
+import org.scoutfs.archive.store.AgentStatus;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.common.system.HostName;
 
 /**
@@ -91,7 +95,7 @@ class StoreLifeIT {
 
         add("second");
         awaitState("present", "copies", 2);
-        assertThat(succeed("store list")).containsPattern("old +active .*/old\nsecond +active .*/second\n");
+        assertThat(details()).containsPattern("old +active .*/old\n +second +active .*/second\n");
 
         succeed("store set", "old", "--upload-limit", "50M", "--release-check", "CHECKSUM");
         assertThat(succeed("store set", "old", "--download-limit", "1m"))
@@ -127,9 +131,7 @@ class StoreLifeIT {
         Path saved = Files.move(header, dir.resolve("header"));
         Programs.succeed(SECONDS, List.of("mkfifo", header.toString()));
         try {
-            InProcess.Result status = run("status", "--summary");
-            assertThat(status.out()).contains("has timed out").doesNotContain("store lose");
-            assertThat(status.err()).contains("a timeout");
+            assertThat(details()).contains("has timed out").doesNotContain("store lose");
             assertThat(run("store retire", "second").err())
                     .contains("a timeout")
                     .doesNotContain("store lose");
@@ -141,11 +143,11 @@ class StoreLifeIT {
     private static void statusBlamesNoStoreForAMissingDevice() throws IOException {
         Path away = Files.move(volume.meta(), dir.resolve("meta.away"));
         try {
-            assertThat(succeed("status", "--summary"))
+            assertThat(details())
                     .contains("counting the files that the store lacks has failed")
                     .contains(volume.meta().toString())
                     .doesNotContain("cannot be reached");
-            assertThat(succeed("status", "--lines")).containsPattern("volume_problem: .*metadata device");
+            assertThat(details()).containsPattern("lacks has failed: .*metadata device");
         } finally {
             Files.move(away, volume.meta());
         }
@@ -205,8 +207,8 @@ class StoreLifeIT {
         Files.writeString(root.resolve("changed"), "second version");
         succeed("run", "--once");
 
-        assertThat(succeed("status")).containsSubsequence("name: old", "name: second");
-        assertThat(succeed("status", "--summary"))
+        assertThat(details()).containsSubsequence("store     old", "store     second");
+        assertThat(details())
                 .containsPattern("old +active +nothing +none")
                 .containsPattern("second +active +nothing +none")
                 .doesNotContain("position");
@@ -214,18 +216,27 @@ class StoreLifeIT {
         assertThat(status()).contains(place("old"), place("second"));
         aCopyOfAStoreIsNotWellEvenWithoutAnAgent();
         assertThat(succeed("verify", "--budget", "1G")).contains(place("old"), place("second"));
-        assertThat(succeed("ls", "--at", earlier, "/")).contains("deleted");
-        assertThat(succeed("ls", "/")).contains("present").doesNotContain("deleted");
+        assertThat(succeed("ls", "--at", earlier, root.toString())).contains("deleted");
+        assertThat(succeed("ls", root.toString())).contains("present").doesNotContain("deleted");
 
         assertThat(restorePath("deleted")).hasContent("deleted");
     }
 
     private static void theSummaryShowsWhatTheCatalogIsDoing() throws IOException {
-        Path report = Files.writeString(
-                dir.resolve("second/status/other"),
-                "time %d\narchives true\ncatalog_progress inodes read: 5 of 9\ncatalog_remark too many changes\n"
-                        .formatted(Instant.now().getEpochSecond() + 1));
-        assertThat(succeed("status", "--summary")).contains("inodes read: 5 of 9", "too many changes");
+        Path report = dir.resolve("second/status/other");
+        AgentStatus.Catalog catalog = new AgentStatus.Catalog("", 0, 0, "inodes read: 5 of 9", "too many changes");
+        try (ArchiveStore second = ArchiveStore.open(dir.resolve("second"), 1)) {
+            second.statuses()
+                    .save(
+                            "other",
+                            TestStatus.report(
+                                    Instant.now().getEpochSecond() + 1,
+                                    true,
+                                    false,
+                                    AgentStatus.Cold.NONE,
+                                    new AgentStatus.Duties(false, catalog, null)));
+        }
+        assertThat(details()).contains("inodes read: 5 of 9", "too many changes");
         Files.delete(report);
     }
 
@@ -235,7 +246,7 @@ class StoreLifeIT {
         succeed("run", "--once");
         Programs.shell(SECONDS, "cd '%s'; mv second real; mv copy second".formatted(dir));
         try {
-            for (String output : List.of(status(), succeed("status", "--summary"), succeed("status", "--lines"))) {
+            for (String output : List.of(status(), details())) {
                 assertThat(output).contains(HostName.now() + " cannot use the store fully: this host sees a copy");
             }
             assertThat(Programs.observe("metrics")).contains("fault=\"replica\"} 1");
@@ -252,7 +263,7 @@ class StoreLifeIT {
         assertThat(succeed("store retire", "old")).contains("may be switched off");
         Files.move(dir.resolve("old"), dir.resolve("old.away"));
         assertThat(succeed("store retire", "old")).contains("may be switched off");
-        assertThat(succeed("store list")).containsPattern("old +retired");
+        assertThat(details()).containsPattern("old +retired");
 
         assertThat(root.resolve("limited-1")).hasContent("limited-1");
         assertThat(root.resolve("present")).hasContent("present");
@@ -273,6 +284,7 @@ class StoreLifeIT {
     private static void aRetiredStoreIsNeededWhileItsHeirIsLost() throws IOException {
         String advice = "scoutfs archive store accept old";
         assertThat(run("store lose", "--force", "new").err()).contains(advice);
+        assertThat(details()).contains("min-copies is 2, but the volume has 1");
         for (String command : List.of("store retire", "store lose")) {
             InProcess.Result refused = run(command, "old");
             assertThat(refused.exitCode()).isOne();
@@ -294,9 +306,9 @@ class StoreLifeIT {
         assertThat(restorePath("deleted")).hasContent("deleted");
         succeed("settings", "--keep-past", "0", "--force");
         succeed("prune");
-        succeed("ls", "--at", earlier, "/deleted");
+        succeed("ls", "--at", earlier, root + "/deleted");
         succeed("prune", "--now");
-        assertThat(run("ls", "--at", earlier, "/deleted").exitCode()).isOne();
+        assertThat(run("ls", "--at", earlier, root + "/deleted").exitCode()).isOne();
     }
 
     @Test
@@ -331,7 +343,7 @@ class StoreLifeIT {
     @Test
     @Order(7)
     void anAgentWithStoresOrSettingsInItsOptionsNamesTheCommandsAndEnds() throws Exception {
-        String before = succeed("store list");
+        String before = knownStores();
         InProcess.Result refused = run(
                 "run",
                 "--once",
@@ -349,13 +361,13 @@ class StoreLifeIT {
         assertThat(refused.exitCode()).isOne();
         assertThat(refused.err().replace(" -p " + root, "").replace(dir.toString(), "DIR"))
                 .startsWith("""
-                    # only to take back the lost store: scoutfs archive store add doomed DIR/doomed
+                    # only to take back the lost store: scoutfs archive store accept doomed
                     scoutfs archive store add it-s-cold 'DIR/it'"'"'s cold'
                     scoutfs archive store add it-s-cold-2 '/other/it'"'"'s cold'
                     scoutfs archive settings --high-water 85 --release-after 30d --unset low-water
                     """)
                 .contains("remove these options");
-        assertThat(succeed("store list")).isEqualTo(before);
+        assertThat(knownStores()).isEqualTo(before);
         assertThat(run("run", "--store", place("new"), "--onec").err()).contains("Unknown option: '--onec'");
     }
 
@@ -472,6 +484,14 @@ class StoreLifeIT {
         return Programs.observe("status");
     }
 
+    private static String details() {
+        return InProcess.run("status", "--long", root.toString()).out();
+    }
+
+    private static String knownStores() {
+        return details().lines().filter(line -> line.startsWith("  store  ")).collect(Collectors.joining("\n"));
+    }
+
     private static Map<String, Object> state(String name) throws IOException {
         return JsonLines.parse(
                         InProcess.run("archive", "state", "--json", file(name)).out())
@@ -485,10 +505,8 @@ class StoreLifeIT {
 
     private static void awaitStranded(String name) {
         eventually(() -> {
-            assertThat(succeed("store list")).contains("only_in_unused_stores: 1", name);
-            assertThat(succeed("status")).contains(name);
-            assertThat(succeed("status", "--summary"))
-                    .contains("1 released file is only in stores that are no longer used");
+            assertThat(details()).contains("stranded  /" + name);
+            assertThat(details()).contains("1 released file is only in stores that are no longer used");
         });
         assertThat(InProcess.run("archive", "state", file(name)).out()).contains("no longer uses");
     }
@@ -502,7 +520,7 @@ class StoreLifeIT {
     /** Returns a copy of a file as it was at {@link #earlier}. */
     private static Path restorePath(String name) throws IOException {
         Path into = Files.createTempDirectory(root, "back");
-        succeedAsUser("restore", "--at", earlier, "--path", "/" + name, "--into", into.toString());
+        succeedAsUser("undelete", "--at", earlier, root + "/" + name, "--into", into.toString());
         return into.resolve(name);
     }
 

@@ -138,7 +138,9 @@ class TypedValuesIT {
         assertThat(succeed("settings", "--keep-past=30d", "--force").err()).contains("to the store far");
         succeed("store lose far");
         assertThat(succeed("store add far", dir + "/far").out()).contains("now called far-lost");
-        assertThat(succeed("store list").out()).containsPattern("far-lost +lost .*\nfar +active");
+        assertThat(InProcess.run("status", "--long", volume.mountPoint().toString())
+                        .out())
+                .containsPattern("store +far-lost +lost .*\n +store +far +active");
     }
 
     private static InProcess.Result run(String command, String... more) {

@@ -74,7 +74,7 @@ class SecureCommandTest {
         VolumeSecret first = SecretSearch.secretOf(meta);
         assertThat(succeed("secure", "on", "-F", meta)).endsWith(" is secure already\n");
         assertThat(SecretSearch.secretOf(meta)).isEqualTo(first);
-        assertThat(succeed("quorum", "status", meta)).contains("the volume is secure");
+        assertThat(run("status", meta).out()).contains(", secure\n");
         assertThat(succeed("secure", "new-secret", "-F", meta)).endsWith(" has a new secret\n");
         VolumeSecret second = SecretSearch.secretOf(meta);
         assertThat(second).isNotEqualTo(first);
@@ -82,8 +82,8 @@ class SecureCommandTest {
         assertThat(succeed("secure", "off", "-F", meta)).endsWith(" is now open\n");
         assertThat(SecretSearch.isIn(second, meta)).isFalse();
         assertThat(succeed("secure", "off", "-F", meta)).endsWith(" is open already\n");
-        assertThat(succeed("secure", "status", meta)).endsWith(" is open\n");
-        assertThat(succeed("quorum", "status", meta)).doesNotContain("secure");
+        assertThat(run("status", meta).out()).contains(", open\n");
+
         assertThat(run("secure", "new-secret", "-F", meta).err()).contains("is open and has no secret");
 
         assertThat(succeed("secure", "on", "-F", meta)).endsWith(" is now secure\n");
@@ -102,7 +102,7 @@ class SecureCommandTest {
         moved.mounted(mount -> {
             assertThat(mount.formatVersion()).isEqualTo(2);
             Images.write(mount, "/file", 5000);
-            assertThat(succeed("secure", "status", meta)).endsWith(" is secure\n");
+            assertThat(run("status", meta).out()).contains(", secure\n");
         });
         moved.check();
         assertThat(Images.superBlock(meta).isSecure()).isTrue();
@@ -151,6 +151,7 @@ class SecureCommandTest {
         damage(12);
         images.mounted(mount -> {});
         InProcess.Result check = run("check", meta, images.data());
+        assertThat(run("status", meta).out()).contains("warning  volume", "has only one copy left");
         assertThat(check.exitCode()).isEqualTo(4);
         assertThat(check.out()).contains("the copy in block 12 is damaged; 'scoutfs secure on'");
         assertThat(succeed("secure", "on", "-F", meta)).contains("two copies again");
@@ -165,7 +166,8 @@ class SecureCommandTest {
             damage(blkno);
         }
         assertThatThrownBy(() -> images.mounted(mount -> {})).hasMessageContainingAll("is lost", "secure new-secret");
-        assertThat(run("secure", "status", meta).exitCode()).isEqualTo(1);
+        assertThat(run("status", meta).exitCode()).isEqualTo(2);
+        assertThat(run("status", meta).out()).contains("is lost", "secure new-secret");
         assertThat(run("secure", "on", "-F", meta).err()).contains("secure new-secret");
         succeed("secure", "new-secret", "-F", meta);
         images.mounted(mount -> {});

@@ -1,10 +1,8 @@
 package org.scoutfs.archive.space;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.scoutfs.archive.hosts.Batch;
@@ -16,7 +14,6 @@ import org.scoutfs.format.IndexMark;
  * Stages a batch of requested files on behalf of the agent that serves the requests. That agent also ends the requests.
  */
 public final class BatchRecalls {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The pseudo user under which batches are queued, so that they take turns with the requests of real users. */
     private static final int UID = -1;
@@ -69,18 +66,8 @@ public final class BatchRecalls {
                 .filter(file -> queue.takesRequest(file.ino(), false))
                 .map(staging::offline)
                 .toList();
-        Set<Long> staged = ConcurrentHashMap.newKeySet();
-        AtomicInteger left = new AtomicInteger(files.size());
-        queue.request(files, UID, (ino, _, result) -> {
-            if (result instanceof RecallResult.Staged) {
-                staged.add(ino);
-            }
-            left.decrementAndGet();
-        });
-        while (left.get() > 0 && !stop.getAsBoolean()) {
-            queue.poll();
-            queue.await(POLL_NANOS, () -> left.get() == 0);
-        }
-        return staged;
+        Map<Long, RecallResult> results = queue.stageAll(files, UID, stop);
+        results.values().removeIf(result -> !(result instanceof RecallResult.Staged));
+        return results.keySet();
     }
 }

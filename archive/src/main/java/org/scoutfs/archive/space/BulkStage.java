@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +18,7 @@ import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.Tasks;
 import org.scoutfs.archive.Workers;
+import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.rules.RuledFile;
@@ -25,16 +26,20 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.UnloadedException;
 import org.scoutfs.archive.volume.ChangeIndex;
-import org.scoutfs.archive.volume.FileRun;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.libc.ShownText;
 
-/** Stages many files for a command, through its own {@link RecallQueue}. Not thread-safe. */
+/**
+ * Stages many files for a command, through its own {@link RecallQueue}. A file that the volume refuses, or whose copy
+ * is damaged, is reported and counted. A file whose copy is cold waits until all files have been tried, so that all
+ * restores run at the same time. Only a store or a mount that is down ends the command. Not thread-safe.
+ */
 public final class BulkStage implements AutoCloseable {
     /** The number of files that are gathered and then sorted into the order of the store. */
     private static final int BATCH = 32_768;
@@ -46,19 +51,36 @@ public final class BulkStage implements AutoCloseable {
 
     private static final RecallQueue.Capacity CAPACITY = new RecallQueue.Capacity(0, 32);
     private static final int MAX_ATTEMPTS = 5;
-    private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /**
+     * The maximum number of files that wait for restores, which take about 100 MiB of memory. At this limit, the
+     * command waits for them before it continues.
+     */
+    private static final int MAX_COLD = 2_000_000;
+
+    private static final long FIRST_POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long MAX_POLL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final Volume volume;
     private final AgentLog log;
     private final Staging staging;
     private final MissingAgents agents;
-    private final FileRun run;
     private final Workers threads;
     private final RecallQueue queue;
     private final List<Named> batch = new ArrayList<>();
 
+    /** The files that wait for a restore or a medium, by their objects. */
+    private final SequencedMap<String, List<Long>> cold = new LinkedHashMap<>();
+
+    private int coldFiles;
+    private long failed;
+
+    /** The first of the waiting files that is on tape, with its medium, for the log; null if none is. */
+    private @Nullable String onTape;
+
     /** Whether all added files were tried once, so that all files on tape have their stage requests. */
-    private volatile boolean requested;
+    private boolean requested;
 
     /**
      * The exception that has killed a staging thread; null if none has. The files of that thread never get a result.
@@ -77,7 +99,7 @@ public final class BulkStage implements AutoCloseable {
         this.log = context.log();
         this.staging = new Staging(context, acceptsOlder);
         this.agents = new MissingAgents(context.clock());
-        this.run = new FileRun(volume, context.clock(), log, this::stage);
+
         this.threads = new Workers(
                 "archive-stage",
                 CAPACITY.threads(context.stores()),
@@ -114,7 +136,7 @@ public final class BulkStage implements AutoCloseable {
         if (batch.size() == BATCH) {
             stageBatch();
         }
-        if (run.isFull()) {
+        if (coldFiles >= MAX_COLD) {
             finish();
         }
     }
@@ -129,7 +151,7 @@ public final class BulkStage implements AutoCloseable {
     public long finish() throws FsException, IOException, InterruptedException {
         stageBatch();
         requested = true;
-        for (List<Long> thawed = run.awaitRestores(); !thawed.isEmpty(); thawed = run.awaitRestores()) {
+        for (List<Long> thawed = awaitRestores(); !thawed.isEmpty(); thawed = awaitRestores()) {
             volume.sync();
             staging.coldObjects.clear();
             for (int from = 0; from < thawed.size(); from += BATCH) {
@@ -140,27 +162,102 @@ public final class BulkStage implements AutoCloseable {
         }
         requested = false;
         volume.sync();
-        return run.failed();
+        return failed;
     }
 
     /**
-     * Stages one file. If it is on tape and no agent runs that could load it, the command fails, but only after all
-     * such files were requested.
+     * Waits until the copies of all cold files are restored, and returns those files. It tries only one file of each
+     * object, because one request shows that for the whole object.
      */
-    private void stage(long ino) throws FsException, IOException {
-        try {
-            staging.stageNow(ino);
-        } catch (UnloadedException e) {
-            ArchiveStore store = Objects.requireNonNull(staging.stores().store(e.store()));
-            if (requested && (!Ownership.isOwner(volume, store) || agents.isMissing(store))) {
-                volume.sync();
-                throw new IOException(
-                        "files on tape are requested, and come when an agent of this volume runs on "
-                                + ShownText.of(store.layout().hostWithDrives()) + ", which has the drives",
-                        e);
+    private List<Long> awaitRestores() throws FsException, IOException, InterruptedException {
+        List<Long> thawed = new ArrayList<>();
+        int reported = 0;
+        for (long pause = FIRST_POLL_NANOS; coldFiles > 0; pause = Math.min(MAX_POLL_NANOS, pause + pause / 2)) {
+            if (coldFiles != reported) {
+                reported = coldFiles;
+                log.info(waitingText(
+                        coldFiles,
+                        onTape != null
+                                ? ", such as " + onTape
+                                : " in " + Counted.of(cold.size(), "object") + " of cold storage, such as "
+                                        + volume.name(
+                                                cold.firstEntry().getValue().getFirst())));
             }
-            throw e;
+            List<List<Long>> objects = List.copyOf(cold.values());
+            cold.clear();
+            coldFiles = 0;
+            onTape = null;
+            staging.clock.sleep(pause);
+            for (List<Long> inos : objects) {
+                thawed.addAll(stageFirst(inos, null));
+            }
         }
+        return thawed;
+    }
+
+    /**
+     * Returns the line with which a command says that it waits for contents that it has ordered.
+     *
+     * @param where the phrase after the number of files, which says where they are
+     */
+    public static String waitingText(int files, String where) {
+        return "waiting for " + Counted.of(files, "file") + where
+                + "; the contents are ordered, and the order stays if this command is stopped";
+    }
+
+    private void addCold(String objects, List<Long> inos) {
+        cold.computeIfAbsent(objects, _ -> new ArrayList<>()).addAll(inos);
+        coldFiles += inos.size();
+    }
+
+    /**
+     * Stages the first of some files that share their objects, or the next one if that fails. If it is cold, they all
+     * wait.
+     *
+     * @return the file that is online now and those after it; none if there is no such file
+     */
+    private List<Long> stageFirst(List<Long> inos, @Nullable String path) throws FsException, IOException {
+        for (int i = 0; i < inos.size(); i++) {
+            long ino = inos.get(i);
+            try {
+                staging.stageNow(ino);
+                return inos.subList(i, inos.size());
+            } catch (ColdObjectException e) {
+                if (e instanceof UnloadedException where) {
+                    requireAgent(where);
+                }
+                onTape = onTape == null && !e.medium().isEmpty() ? volume.name(ino) + " on " + e.medium() : onTape;
+                addCold(e.name(), inos.subList(i, inos.size()));
+                break;
+            } catch (ObjectException e) {
+                fail(ino, path, String.valueOf(e.getMessage()));
+            } catch (FsException e) {
+                if (!volume.isAlive()) {
+                    throw e;
+                }
+                if (!Volume.isGone(e) || volume.isOpenable(ino)) {
+                    fail(ino, path, Failures.reason(e));
+                }
+            }
+        }
+        return List.of();
+    }
+
+    /** Fails if no agent runs that could load a file from tape, but only after all such files were requested. */
+    private void requireAgent(UnloadedException where) throws FsException, IOException {
+        ArchiveStore store = Objects.requireNonNull(staging.stores.store(where.store()));
+        if (requested && (!Ownership.isOwner(volume, store) || agents.isMissing(store))) {
+            volume.sync();
+            throw new IOException(
+                    "files on tape are requested, and come when an agent of this volume runs on "
+                            + ShownText.of(store.layout().hostWithDrives()) + ", which has the drives",
+                    where);
+        }
+    }
+
+    private void fail(long ino, @Nullable String path, String why) {
+        failed++;
+        log.problem((path == null ? volume.name(ino) : path) + ": " + why);
     }
 
     /**
@@ -192,17 +289,14 @@ public final class BulkStage implements AutoCloseable {
         files.forEach(file -> named.putIfAbsent(file.ino, file));
         List<OfflineFile> offline = offline(List.copyOf(named.keySet()));
         offline.forEach(file -> attempts.merge(file.ino(), 1, Integer::sum));
-        Map<Long, RecallResult> results = new ConcurrentHashMap<>();
-        queue.request(offline, 0, (ino, _, result) -> results.put(ino, result));
-        while (results.size() < offline.size()) {
+        Map<Long, RecallResult> results = queue.stageAll(offline, 0, () -> {
             if (death != null) {
                 throw new IllegalStateException("a thread that stages has died: " + death, death);
             }
-            queue.poll();
-            queue.await(PROGRESS_NANOS, () -> results.size() == offline.size());
             log.progress("staged " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "
                     + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
-        }
+            return false;
+        });
         for (OfflineFile file : offline) {
             boolean _ = staging.marks.forget(file.ino());
             Named one = Objects.requireNonNull(named.get(file.ino()));
@@ -257,11 +351,11 @@ public final class BulkStage implements AutoCloseable {
             case RecallResult.Staged _ -> {
                 return true;
             }
-            case RecallResult.Cold(String objects) -> run.addCold(objects, List.of(file.ino));
-            case RecallResult.Failed failed -> run.fail(file.ino, file.path, failed.why());
+            case RecallResult.Cold(String objects) -> addCold(objects, List.of(file.ino));
+            case RecallResult.Failed failure -> fail(file.ino, file.path, failure.why());
             case RecallResult.Later(IOException down, boolean _) when !(down instanceof ObjectException) -> throw down;
             default -> {
-                return run.run(file.ino, file.path);
+                return !stageFirst(List.of(file.ino), file.path).isEmpty();
             }
         }
         return false;

@@ -43,6 +43,7 @@ public final class RecallQueue {
     private static final long PROGRAM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long MAX_METADATA_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -270,6 +271,24 @@ public final class RecallQueue {
                 .forEach(file -> pieces.add(
                         new Piece(List.of(file), new StageJob(staging, file), uid, Priority.REQUEST, listener, true)));
         enqueue(pieces, false);
+    }
+
+    /**
+     * Stages requested files, and returns their results.
+     *
+     * @param stop is asked several times a second. If it is true, some results are missing, but their files are still
+     *     staged
+     */
+    Map<Long, RecallResult> stageAll(List<OfflineFile> files, int uid, BooleanSupplier stop)
+            throws InterruptedException {
+        Map<Long, RecallResult> results = new ConcurrentHashMap<>();
+        long count = files.stream().map(OfflineFile::ino).distinct().count();
+        request(files, uid, (ino, _, result) -> results.put(ino, result));
+        while (results.size() < count && !stop.getAsBoolean()) {
+            poll();
+            await(POLL_NANOS, () -> results.size() == count);
+        }
+        return new HashMap<>(results);
     }
 
     /**

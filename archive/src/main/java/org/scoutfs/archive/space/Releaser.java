@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,7 @@ public final class Releaser {
     private final FileStatuses statuses;
     private final boolean dryRun;
     private final Holds holds;
-    private final CheckResults checks;
-    private final Refusals refusals;
+    private final ReleaseChecker checks;
     private final SharedQueue<FileStatus> queue;
 
     private long committedNanos;
@@ -138,8 +138,8 @@ public final class Releaser {
         this.statuses = new FileStatuses(context);
         this.dryRun = dryRun;
         this.holds = new Holds(context, isStaging);
-        this.refusals = new Refusals(context);
-        this.checks = new CheckResults(context, holds, refusals, dryRun);
+
+        this.checks = new ReleaseChecker(context, holds, dryRun);
         this.queue = new SharedQueue<>(context, Job.RELEASE, new BatchReleases.Items());
         this.committedNanos = context.clock().nanoTime();
     }
@@ -188,7 +188,7 @@ public final class Releaser {
 
     /** Withdraws the reports of files that were refused and are gone or released. */
     public void removeObsoleteReports() {
-        refusals.removeObsolete();
+        checks.removeObsolete();
     }
 
     /**
@@ -212,7 +212,7 @@ public final class Releaser {
         FileStatus file = statuses.read(ino);
         if (file == null) {
             return volume.isOpenable(ino)
-                    ? refusals.refuse(ino, "its attributes cannot be read", true)
+                    ? checks.refuse(ino, "its attributes cannot be read", true)
                     : Result.of(Outcome.NOTHING);
         }
         return releaseAll(List.of(file), _ -> keepSeconds, Long.MAX_VALUE, named ? Way.NAMED : Way.HERE)
@@ -248,7 +248,7 @@ public final class Releaser {
         for (long dueBytes = 0; seen < files.size() && dueBytes < bytes; seen++) {
             FileStatus file = files.get(seen).forRelease(false);
             Result held = holds.held(file, keep.applyAsLong(file.rule()));
-            if (held != null || refusals.holdsFor(file)) {
+            if (held != null || checks.isRefused(file)) {
                 results.put(file.ino(), held != null ? held : Result.of(Outcome.REFUSED));
                 continue;
             }
@@ -338,7 +338,10 @@ public final class Releaser {
         List<FileStatus> left = checked;
         for (long validNanos = DUE_NANOS; !left.isEmpty(); validNanos *= 2) {
             long end = context.clock().nanoTime() + validNanos;
-            left = free(stillDue(left, results), () -> context.clock().nanoTime() - end < 0, results);
+            left = free(
+                    stillDue(left, now -> holds.held(now, 0), results),
+                    () -> context.clock().nanoTime() - end < 0,
+                    results);
         }
         if (checked.stream()
                         .anyMatch(file -> Objects.requireNonNull(results.get(file.ino())).outcome == Outcome.RELEASED)
@@ -361,7 +364,7 @@ public final class Releaser {
             if (freed < bytes
                     && !CopyCheck.isSmall(file.state())
                     && holds.isOnlyRead(file)
-                    && !refusals.holdsFor(file)) {
+                    && !checks.isRefused(file)) {
                 freed += Objects.requireNonNull(guarded(file, () -> releaseRead(file)))
                                 .blocks()
                         * VolumeFile.BLOCK;
@@ -381,14 +384,10 @@ public final class Releaser {
             if (unsafe != null) {
                 return unsafe;
             }
-            holds.forgetLocalProofs();
-            FileStatus now = statuses.read(file.ino());
-            Set<Long> givenUp = givenUpStores();
-            if (now == null
-                    || !now.rule().equals(file.rule())
-                    || !holds.isOnlyRead(asChecked(now, file, givenUp))
-                    || !now.keepsCopiesOf(file, givenUp)) {
-                return Result.of(Outcome.CHANGED);
+            Result changed = Result.of(Outcome.CHANGED);
+            if (stillDue(List.of(file), now -> holds.isOnlyRead(now) ? null : changed, new HashMap<>())
+                    .isEmpty()) {
+                return changed;
             }
             long bytes = 0;
             for (VolumeFile.Range range : read) {
@@ -418,7 +417,7 @@ public final class Releaser {
                 case ESTALE -> Result.of(volume.isOpenable(file.ino()) ? Outcome.CHANGED : Outcome.NOTHING);
                 case ENOENT -> Result.of(Outcome.NOTHING);
                 case ETXTBSY -> new Result(Outcome.EXECUTED, 0, Holds.IN_USE_SECONDS);
-                default -> refusals.refuse(file.ino(), Failures.reason(e), true);
+                default -> checks.refuse(file.ino(), Failures.reason(e), true);
             };
         }
     }
@@ -426,8 +425,12 @@ public final class Releaser {
     /**
      * Returns the checked files that still have the same rule, data version and copies, and that nothing keeps online.
      * They are read again because a check may take hours.
+     *
+     * @param hold returns what keeps a file online by its present status; null if nothing does
      */
-    private List<FileStatus> stillDue(List<FileStatus> checked, Map<Long, Result> results) throws FsException {
+    private List<FileStatus> stillDue(
+            List<FileStatus> checked, Function<FileStatus, @Nullable Result> hold, Map<Long, Result> results)
+            throws FsException {
         holds.forgetLocalProofs();
         Set<Long> givenUp = givenUpStores();
         Map<Long, FileStatus> latest = new HashMap<>();
@@ -440,7 +443,7 @@ public final class Releaser {
                     : hasChanged(file.facts(), now.facts())
                             ? Result.of(Outcome.CHANGED)
                             : now.keepsCopiesOf(file, givenUp)
-                                    ? holds.held(asChecked(now, file, givenUp), 0)
+                                    ? hold.apply(asChecked(now, file, givenUp))
                                     : Result.of(Outcome.NOT_ARCHIVED);
             if (held == null && Objects.requireNonNull(now).rule().equals(file.rule())) {
                 due.add(file);

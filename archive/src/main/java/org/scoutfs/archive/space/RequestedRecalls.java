@@ -399,7 +399,7 @@ public final class RequestedRecalls {
             }
         }
         report(results);
-        Set<Long> stay = new RequestMarks(staging.volume, indexes).end(over, failures, staging);
+        Set<Long> stay = staging.endRequests(over, failures);
         stay.forEach(queue::postponeRequest);
         incomplete |= !stay.isEmpty();
         indexIsStale |= !over.isEmpty();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.AgentLog;
@@ -25,6 +26,7 @@ import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 import org.scoutfs.host.HostClock;
 
@@ -201,6 +203,11 @@ public final class Staging {
             reader.close();
             throw e;
         }
+    }
+
+    /** Ends the stage requests of files, as {@link RequestMarks#end} describes. */
+    public Set<Long> endRequests(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
+        return new RequestMarks(volume, indexes).end(inos, failures, this);
     }
 
     /** Stages small files together, as {@link SmallStaging#stage} describes. */

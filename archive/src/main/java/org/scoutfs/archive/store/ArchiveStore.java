@@ -21,6 +21,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ColdObjectException;
@@ -640,13 +641,7 @@ public final class ArchiveStore implements AutoCloseable {
 
     /** Opens the copy at exactly this location, and does not ask the table. */
     public StoredObject openAt(CopyLocation location, Opener opener) throws IOException {
-        ObjectBytes bytes;
-        try {
-            bytes = opener.open(location);
-        } catch (IOException e) {
-            throw classify(where(location), e);
-        }
-        return StoredObject.open(this, bytes, location.name());
+        return StoredObject.open(this, onObject(location::object, () -> opener.open(location)), location.name());
     }
 
     @FunctionalInterface
@@ -683,13 +678,7 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws RewrittenObjectException if the object is cold and its checksum has changed
      */
     public ObjectStorage.Info inspect(CopyLocation location) throws IOException {
-        return follow(location, at -> {
-            try {
-                return layout.inspect(at);
-            } catch (IOException e) {
-                throw classify(where(at), e);
-            }
-        });
+        return follow(location, at -> onObject(at::object, () -> layout.inspect(at)));
     }
 
     /** Whether the object of a copy is gone or was cut short. Does not read the contents. */
@@ -708,24 +697,26 @@ public final class ArchiveStore implements AutoCloseable {
      * @throws ObjectException if the medium has failed, and must not hold the only copy of a file
      */
     public void requireTrusted(CopyLocation location) throws IOException {
-        try {
+        onObject(location::object, () -> {
             layout.requireTrusted(location);
-        } catch (IOException e) {
-            throw classify(where(location), e);
-        }
+            return true;
+        });
     }
 
     /** Calls {@link ObjectStorage#makeDurable} for an object that {@link #inspect} has returned. */
     public void makeDurable(ObjectStorage.Info object) throws IOException {
-        try {
+        onObject(object::name, () -> {
             storage.makeDurable(object.name());
-        } catch (IOException e) {
-            throw classify(Storages.where(location(), object.name()), e);
-        }
+            return true;
+        });
     }
 
-    private String where(CopyLocation location) {
-        return Storages.where(location(), location.object());
+    private <T> T onObject(Supplier<String> name, StoreSet.Call<T> call) throws IOException {
+        try {
+            return call.run();
+        } catch (IOException e) {
+            throw classify(Storages.where(location(), name.get()), e);
+        }
     }
 
     /**
@@ -760,15 +751,11 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public List<CopyLocation> copiesIn(ObjectStorage.Info object) throws IOException {
         LargeName own = LargeName.parse(object.name());
-        try {
-            return own == null
-                    ? PackIndex.read(storage, object)
-                    : List.of(new CopyLocation(
-                            new ObjectName(own.ino(), own.version(), ""),
-                            new CopyLocation.Part(object.name(), 0, object.bytes())));
-        } catch (IOException e) {
-            throw classify(Storages.where(location(), object.name()), e);
-        }
+        return own == null
+                ? onObject(object::name, () -> PackIndex.read(storage, object))
+                : List.of(new CopyLocation(
+                        new ObjectName(own.ino(), own.version(), ""),
+                        new CopyLocation.Part(object.name(), 0, object.bytes())));
     }
 
     /** Gives one of the {@link #copiesIn} an object its digest. That stays empty if the object is cold or damaged. */

@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.Digests;
+import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.RejectedObjectException;
 import org.scoutfs.archive.store.ObjectTable.Form;
 
 /** Writes one object, part by part. Closing it before {@link #finish} discards the object. Not thread-safe. */
@@ -16,21 +18,39 @@ public final class ObjectWriter implements AutoCloseable {
 
     private final FileVersion file;
     private final Form form;
-    private final ObjectTarget target;
+    private final ObjectStorage storage;
+    private final String name;
+    private final boolean needsFreeName;
+    private final ObjectStorage.Upload upload;
     private final Reserve reserve;
     private final ObjectTable.Builder table;
     private long size;
     /** The length of the object so far, in bytes. */
     private long written;
 
+    /** How many of these bytes are zeros that were not sent yet. */
+    private long zeros;
+
     private boolean ended;
     private @Nullable ContentsSum sum;
 
-    ObjectWriter(FileVersion file, Form form, ObjectTarget target, Reserve reserve) {
+    /** @param needsFreeName whether the name is predictable, so that another process may have taken it in the end */
+    ObjectWriter(
+            FileVersion file,
+            Form form,
+            ObjectStorage storage,
+            String name,
+            long maxBytes,
+            boolean needsFreeName,
+            Reserve reserve)
+            throws IOException {
         this.file = file;
         this.form = form;
         this.table = new ObjectTable.Builder(form);
-        this.target = target;
+        this.storage = storage;
+        this.name = name;
+        this.needsFreeName = needsFreeName;
+        this.upload = storage.create(name, maxBytes);
         this.reserve = reserve;
     }
 
@@ -69,6 +89,7 @@ public final class ObjectWriter implements AutoCloseable {
 
         } else if (zero) {
             written += bytes;
+            zeros += bytes;
         } else {
             write(part.asByteBuffer());
         }
@@ -90,7 +111,12 @@ public final class ObjectWriter implements AutoCloseable {
     private void write(ByteBuffer bytes) throws IOException {
         int count = bytes.remaining();
         reserve.requireRoom(count);
-        target.write(bytes, written);
+        for (byte[] filler = new byte[(int) Math.min(1 << 20, zeros)]; zeros > 0; ) {
+            int some = (int) Math.min(filler.length, zeros);
+            upload.write(ByteBuffer.wrap(filler, 0, some));
+            zeros -= some;
+        }
+        upload.write(bytes);
         written += count;
     }
 
@@ -145,17 +171,26 @@ public final class ObjectWriter implements AutoCloseable {
         ended = bytes % ArchiveStore.PART_BYTES != 0;
         size += bytes;
         written += inObject;
+        zeros += inObject;
     }
 
     /** Writes the table, makes the object durable, and returns its location. */
     public CopyLocation finish() throws IOException {
         ObjectTable end = table.finish(file.ino(), file.version(), size);
         write(ByteBuffer.wrap(end.bytes()));
-        return target.finish(end.name(), end.bytes());
+        if (needsFreeName && storage.info(name) != null) {
+            throw new RejectedObjectException(
+                    "another process has written " + Storages.where(storage.location(), name) + " meanwhile");
+        }
+        upload.finish();
+        if (TableCopy.isKept(file.size(), upload.checksum())) {
+            new TableCopy(written, upload.checksum(), end.bytes()).write(storage, name);
+        }
+        return new CopyLocation(end.name(), new CopyLocation.Part(name, 0, written));
     }
 
     @Override
     public void close() throws IOException {
-        target.close();
+        upload.close();
     }
 }

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
-import org.scoutfs.archive.backend.RejectedObjectException;
 import org.scoutfs.archive.store.ObjectTable.Form;
 
 /**
@@ -17,7 +16,6 @@ import org.scoutfs.archive.store.ObjectTable.Form;
  * storage object of its own. The record of a file says where its copy is. Thread-safe.
  */
 final class PackedLayout implements Layout {
-    private static final int COPY_BYTES = 1 << 20;
 
     /**
      * The form {@link Form#BLOCKS} is used only if it saves at least this many bytes and half of the object, because
@@ -80,13 +78,8 @@ final class PackedLayout implements Layout {
         // Only an upload that can be resumed needs a predictable name. If that is taken, its object may have other
         // contents.
         boolean predictable = resumesUploads && maxBytes > RESUMED_BYTES && storage.info(name + suffix) == null;
-        return write(file, form, (predictable ? name : name + "-" + unique.get()) + suffix, maxBytes, predictable);
-    }
-
-    private ObjectWriter write(FileVersion file, Form form, String name, long maxBytes, boolean needsFreeName)
-            throws IOException {
-        Target target = new Target(name, storage.create(name, maxBytes), file.size(), needsFreeName);
-        return new ObjectWriter(file, form, target, reserve);
+        String object = (predictable ? name : name + "-" + unique.get()) + suffix;
+        return new ObjectWriter(file, form, storage, object, maxBytes, predictable, reserve);
     }
 
     /**
@@ -191,51 +184,6 @@ final class PackedLayout implements Layout {
     @Override
     public @Nullable CopyLocation search(long ino, long version) throws IOException {
         return new PackSearch(storage, this).find(ino, version);
-    }
-
-    private final class Target implements ObjectTarget {
-        private final String name;
-        private final ObjectStorage.Upload upload;
-        private final long fileBytes;
-        private final boolean needsFreeName;
-        private long written;
-
-        Target(String name, ObjectStorage.Upload upload, long fileBytes, boolean needsFreeName) {
-            this.name = name;
-            this.upload = upload;
-            this.fileBytes = fileBytes;
-            this.needsFreeName = needsFreeName;
-        }
-
-        @Override
-        public void write(ByteBuffer bytes, long position) throws IOException {
-            byte[] zeros = new byte[(int) Math.min(COPY_BYTES, position - written)];
-            while (written < position) {
-                int count = (int) Math.min(zeros.length, position - written);
-                upload.write(ByteBuffer.wrap(zeros, 0, count));
-                written += count;
-            }
-            written += bytes.remaining();
-            upload.write(bytes);
-        }
-
-        @Override
-        public CopyLocation finish(ObjectName object, byte[] table) throws IOException {
-            if (needsFreeName && storage.info(name) != null) {
-                throw new RejectedObjectException(
-                        "another process has written " + Storages.where(storage.location(), name) + " meanwhile");
-            }
-            upload.finish();
-            if (TableCopy.isKept(fileBytes, upload.checksum())) {
-                new TableCopy(written, upload.checksum(), table).write(storage, name);
-            }
-            return new CopyLocation(object, new CopyLocation.Part(name, 0, written));
-        }
-
-        @Override
-        public void close() throws IOException {
-            upload.close();
-        }
     }
 
     /**

@@ -2,19 +2,26 @@ package org.scoutfs.archive.space;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.longlong.Roaring64Bitmap;
+import org.scoutfs.archive.AgentCount;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.backend.OrderedRequests;
+import org.scoutfs.archive.backend.RejectedObjectException;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Stamp;
 import org.scoutfs.archive.hosts.Stamps;
 import org.scoutfs.archive.rules.FileStatus;
+import org.scoutfs.archive.rules.RuleBook;
 import org.scoutfs.archive.space.CopyCheck.Finding;
 import org.scoutfs.archive.space.Releaser.Outcome;
 import org.scoutfs.archive.space.Releaser.Result;
@@ -29,26 +36,48 @@ import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.error.FsException;
 
-/** Turns the findings of the {@link CopyCheck} for a file into a result and a report. Not thread-safe. */
-final class CheckResults {
+/**
+ * Runs the {@link CopyCheck}s of a releaser, and decides from the findings whether a file may be released. It reports
+ * the files that are refused, and remembers them, so that a bad copy is not read again and again. Not thread-safe.
+ */
+final class ReleaseChecker {
+    /** How long the copies of a refused file are not checked again, unless the file gets new records. */
+    private static final long REFUSED_NANOS = TimeUnit.HOURS.toNanos(6);
+
+    private static final int MAX_REFUSED = 10_000;
+
     private final ArchiveContext context;
     private final Volume volume;
     private final StoreSet stores;
     private final Map<ArchiveStore, CopyCheck.Inspected> inspected = new ConcurrentHashMap<>();
     private final Holds holds;
-    private final Refusals refusals;
+    private final AgentLog log;
+    private final Map<Long, Refusal> refused = new HashMap<>();
     private final boolean dryRun;
     private volatile boolean checking;
 
     /** The files whose last check has failed. To check them again is no progress, or writers would wait forever. */
     private final Roaring64Bitmap failed = new Roaring64Bitmap();
 
-    CheckResults(ArchiveContext context, Holds holds, Refusals refusals, boolean dryRun) {
+    /**
+     * A remembered refusal.
+     *
+     * @param untrusted the copy whose medium is suspect, if that was the reason; the refusal ends when the medium is
+     *     trusted again, although no record changes
+     * @param marked whether the file got a mark of damage; the refusal ends when a verification removes that
+     */
+    private record Refusal(
+            List<ArchiveRecord> records,
+            long nanos,
+            @Nullable Copy untrusted,
+            boolean marked) {}
+
+    ReleaseChecker(ArchiveContext context, Holds holds, boolean dryRun) {
         this.context = context;
         this.volume = context.volume();
         this.stores = context.stores();
         this.holds = holds;
-        this.refusals = refusals;
+        this.log = context.log();
         this.dryRun = dryRun;
     }
 
@@ -159,9 +188,9 @@ final class CheckResults {
             DamagedCopies.note(volume, store, record, why);
         }
         if (!(why instanceof UnreadableObjectException || why instanceof RewrittenObjectException)) {
-            refusals.remember(file, new Copy(store, record.location()));
+            remember(file, new Copy(store, record.location()));
         }
-        return refusals.refuse(file.ino(), String.valueOf(why.getMessage()), !(why instanceof DamagedObjectException));
+        return refuse(file.ino(), String.valueOf(why.getMessage()), !(why instanceof DamagedObjectException));
     }
 
     private @Nullable Result differs(FileStatus file, VolumeFile.Range bytes, boolean named) throws FsException {
@@ -173,13 +202,12 @@ final class CheckResults {
         String what = "bytes %d to %d on the data device are not those that were archived at this version"
                 .formatted(bytes.from(), bytes.to() - 1);
         if (named) {
-            context.log()
-                    .problem(volume.name(file.ino()) + ": " + what
-                            + "; releasing it anyway, so the archived bytes replace them");
+            log.problem(volume.name(file.ino()) + ": " + what
+                    + "; releasing it anyway, so the archived bytes replace them");
             return null;
         }
-        refusals.remember(file, null);
-        return refusals.refuse(
+        remember(file, null);
+        return refuse(
                 file.ino(),
                 what + ", as after a power failure or damage: to keep the bytes on the device, copy the file;"
                         + " to get the archived bytes, run 'scoutfs archive release' on the file",
@@ -195,6 +223,99 @@ final class CheckResults {
                 || why instanceof InterruptedIOException
                         && Thread.currentThread().isInterrupted()) {
             throw why;
+        }
+    }
+
+    /** Whether a file was refused lately, and nothing has changed since. */
+    boolean isRefused(FileStatus file) {
+        Refusal before = refused.get(file.ino());
+        if (before != null
+                && before.records.equals(ArchiveRecord.copies(file.facts()))
+                && context.clock().nanoTime() - before.nanos < REFUSED_NANOS
+                && (!before.marked || DamagedCopies.isAnyMarked(file.facts()))
+                && !isLifted(before)) {
+            return true;
+        }
+        refused.remove(file.ino());
+        return false;
+    }
+
+    /**
+     * Remembers that the release of a file was refused.
+     *
+     * @param bad the copy that has failed its check; null if the file differs from its copies
+     */
+    private void remember(FileStatus file, @Nullable Copy bad) {
+        if (refused.size() < MAX_REFUSED) {
+            refused.put(
+                    file.ino(),
+                    new Refusal(
+                            ArchiveRecord.copies(file.facts()),
+                            context.clock().nanoTime(),
+                            bad == null || !(failureOfTrust(bad) instanceof RejectedObjectException) ? null : bad,
+                            bad != null && isMarkedNow(file.ino())));
+        }
+    }
+
+    private boolean isMarkedNow(long ino) {
+        try {
+            return volume.indexes().facts(List.of(ino), false, (_, _) -> {}).stream()
+                    .anyMatch(DamagedCopies::isAnyMarked);
+        } catch (FsException e) {
+            return false;
+        }
+    }
+
+    private boolean isLifted(Refusal refusal) {
+        return refusal.untrusted != null && failureOfTrust(refusal.untrusted) == null;
+    }
+
+    private @Nullable IOException failureOfTrust(Copy copy) {
+        try {
+            stores.callBriefly(copy.store(), () -> {
+                copy.store().requireTrusted(copy.location());
+                return true;
+            });
+            return null;
+        } catch (IOException e) {
+            return e;
+        }
+    }
+
+    /**
+     * Counts and logs that a file is not released, and returns its result.
+     *
+     * @param report whether to list the file among the agent's troubles; false if the store already has a note of the
+     *     damage
+     */
+    Result refuse(long ino, String why, boolean report) {
+        String name = volume.name(ino);
+        log.count(AgentCount.RELEASES_REFUSED, 1);
+        log.problem(name + " is not released: " + why);
+        if (report) {
+            log.troubles().report(ArchiveTrouble.RELEASING, ino, name + ": " + why);
+        }
+        return Result.of(Outcome.REFUSED);
+    }
+
+    /** Withdraws the reports of files that were refused and are gone, changed or released. */
+    void removeObsolete() {
+        for (long ino : log.troubles().of(ArchiveTrouble.RELEASING)) {
+            if (ino != RuleBook.TROUBLE && isObsolete(ino)) {
+                refused.remove(ino);
+                log.troubles().clear(ArchiveTrouble.RELEASING, ino);
+            }
+        }
+    }
+
+    private boolean isObsolete(long ino) {
+        try (VolumeFile file = volume.open(ino, Volume.Access.READ)) {
+            Refusal refusal = refused.get(ino);
+            VolumeFile.State state = file.state();
+            return state.online() == 0
+                    || refusal != null && (!refusal.records.getFirst().covers(state) || isLifted(refusal));
+        } catch (FsException e) {
+            return Volume.isGone(e);
         }
     }
 }

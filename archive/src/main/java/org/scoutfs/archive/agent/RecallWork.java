@@ -1,11 +1,11 @@
 package org.scoutfs.archive.agent;
 
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Workers;
 import org.scoutfs.archive.hosts.Batch;
 import org.scoutfs.archive.space.BatchRecalls;
 import org.scoutfs.archive.space.ProgramRecalls;
@@ -36,6 +36,7 @@ final class RecallWork implements AutoCloseable {
     private final AgentOptions options;
     private final AgentLog log;
     private final SessionThreads threads;
+    private final Workers stages;
     private final RecallQueue queue;
     private final ProgramRecalls programs;
     private final RequestedRecalls requests;
@@ -47,8 +48,6 @@ final class RecallWork implements AutoCloseable {
     private long pauseMs;
 
     private long turns;
-
-    private volatile boolean closed;
 
     /** @param servesRequests whether this agent serves the stage requests now */
     RecallWork(
@@ -65,17 +64,10 @@ final class RecallWork implements AutoCloseable {
         this.pauseMs = options.pollMs();
         RecallQueue.Capacity capacity = new RecallQueue.Capacity(options.stages(), Math.max(1, options.stages() / 2));
 
-        this.queue = new RecallQueue(staging, this::startStaging, capacity, devices.lane());
+        this.stages = threads.workers("archive-stage", capacity.threads(stores));
+        this.queue = new RecallQueue(staging, stages, capacity, devices.lane());
         this.programs = new ProgramRecalls(queue, options.recalls());
         this.requests = new RequestedRecalls(queue, servesRequests);
-    }
-
-    /** The queue limits the number of these threads, and each works for as long as its lane has pieces. */
-    private void startStaging(Runnable work) {
-        if (closed) {
-            throw new RejectedExecutionException("the session has ended");
-        }
-        threads.start("archive-stage", work::run);
     }
 
     /** Whether a file is being staged just now, for a program or a request. */
@@ -90,6 +82,8 @@ final class RecallWork implements AutoCloseable {
 
     /** Starts the threads that serve waiting programs and stage requests until the session ends. */
     void start() {
+        // The first program that waits finds a thread ready.
+        stages.execute(() -> {});
         threads.loop("archive-wait", "cannot find out which programs wait for offline files", this::servePrograms);
         threads.loop("archive-queue", REQUESTS_FAIL, () -> requests.round() ? 0 : Math.max(QUEUE_MS, options.pollMs()));
     }
@@ -155,6 +149,6 @@ final class RecallWork implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        stages.shutdown();
     }
 }

@@ -15,7 +15,7 @@
  *
  * <h2>Transfers</h2>
  *
- * <p>Keeps several transfers to and from stores in flight, for all kinds of storage and all jobs
+ * <p>Several transfers to and from a store are in flight at once, for all kinds of storage and all jobs
  * (docs/dev/decisions/0055-transfers-in-flight.md).
  *
  * <p>Each store has a {@link org.scoutfs.archive.backend.StoreLink} for each direction. A link hands out slots. A slot
@@ -31,9 +31,9 @@
  *
  * <h2>Encryption</h2>
  *
- * <p>The keys of encrypted stores, and the <a href="https://c2sp.org/age">age format</a> of their objects. It knows
- * nothing of stores: {@code EncryptedStorage} applies it. The ciphers come from the JDK, and the header from the
- * library jagged.
+ * <p>{@code AgeKey}, {@code AgeChunks} and {@code AgeWriter} have the keys of encrypted stores, and the <a
+ * href="https://c2sp.org/age">age format</a> of their objects. They know nothing of stores: {@code EncryptedStorage}
+ * applies them. The ciphers come from the JDK, and the header from the library jagged.
  *
  * <ul>
  *   <li>Each write of an object has a new random key, so no nonce repeats.

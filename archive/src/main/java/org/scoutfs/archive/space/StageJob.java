@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +66,7 @@ public final class StageJob {
     private volatile long wantedByte;
     private volatile boolean wanted;
     private long sliceParts = MIN_SLICE_PARTS;
-    private @Nullable StagePlan plan;
+    private @Nullable Plan plan;
     /** The data version that the offline blocks had when {@code plan} was made. */
     private long plannedVersion;
     /** The file's state when it was last read. Each slice sets it. */
@@ -82,12 +85,6 @@ public final class StageJob {
      */
     private long windowParts = -1;
 
-    /**
-     * The number of the part that follows the last staged one. If only a stretch of the file is staged, it continues
-     * from there.
-     */
-    private long windowEnd;
-
     /** The copy that the file's {@linkplain Copy#recallMark mark} names. */
     private @Nullable Copy marked;
 
@@ -96,6 +93,84 @@ public final class StageJob {
 
     /** Why a part of the file cannot be staged; null if no damage was found. */
     private @Nullable String damage;
+
+    /** A range of part numbers, from {@code first} inclusive to {@code end} exclusive. */
+    record Parts(long first, long end) {}
+
+    /**
+     * The order of the parts: from the one that a program waits for to the end, and then those before it. When a
+     * program waits for another part, staging continues from there. It holds ranges, because a file may have too many
+     * parts to list.
+     */
+    static final class Plan {
+        /** The ranges of parts that are left, as a map from first part to end. The ranges neither overlap nor touch. */
+        private final TreeMap<Long, Long> left = new TreeMap<>();
+
+        /** The part that follows the last staged one. */
+        private long next;
+
+        /** Adds the parts that a byte range touches. Ranges must be added in ascending order. */
+        void add(VolumeFile.Range bytes) {
+            long first = bytes.from() / PART;
+            long end = (bytes.to() - 1) / PART + 1;
+            Map.Entry<Long, Long> before = left.lastEntry();
+            if (before != null && before.getValue() >= first) {
+                before = left.pollLastEntry();
+                first = before.getKey();
+                end = Math.max(end, before.getValue());
+            }
+            left.put(first, end);
+        }
+
+        /**
+         * Returns the next range of consecutive parts to stage; null if all are {@link #done}.
+         *
+         * @param wantedByte the offset that a program waits for; -1 if none does
+         */
+        @Nullable
+        Parts next(long wantedByte) {
+            if (wantedByte >= 0) {
+                Parts wanted = from(wantedByte / PART);
+                if (wanted != null && wanted.first() == wantedByte / PART) {
+                    return wanted;
+                }
+            }
+            Parts following = from(next);
+            return following != null ? following : from(0);
+        }
+
+        private @Nullable Parts from(long part) {
+            Map.Entry<Long, Long> around = left.floorEntry(part);
+            if (around != null && around.getValue() > part) {
+                return new Parts(part, around.getValue());
+            }
+            Map.Entry<Long, Long> after = left.ceilingEntry(part);
+            return after == null ? null : new Parts(after.getKey(), after.getValue());
+        }
+
+        /**
+         * Removes parts from the plan that are staged or cannot be staged. They must lie within a range that
+         * {@link #next} has returned.
+         */
+        void done(Parts parts) {
+            Map.Entry<Long, Long> around = left.floorEntry(parts.first());
+            if (around == null || around.getValue() < parts.end()) {
+                throw new IllegalArgumentException(parts + " are not among the parts that are left to stage");
+            }
+            left.remove(around.getKey());
+            if (around.getKey() < parts.first()) {
+                left.put(around.getKey(), parts.first());
+            }
+            if (parts.end() < around.getValue()) {
+                left.put(parts.end(), around.getValue());
+            }
+            next = parts.end();
+        }
+
+        boolean isDone() {
+            return left.isEmpty();
+        }
+    }
 
     /** Creates a job that stages the whole file, or nothing if it does not fit. */
     public StageJob(Staging staging, OfflineFile file) {
@@ -237,10 +312,10 @@ public final class StageJob {
     private boolean advance(
             VolumeFile file, OfflineContents released, CopyReader source, Arena arena, BooleanSupplier othersWait)
             throws IOException, FsException {
-        StagePlan parts = plan;
+        Plan parts = plan;
         boolean begins = parts == null;
         if (parts == null || plannedVersion != released.version()) {
-            parts = new StagePlan(PART);
+            parts = new Plan();
             file.offline(0, Math.min(VolumeFile.wholeBlocks(source.size()), current.size()))
                     .forEach(parts::add);
             plan = parts;
@@ -276,7 +351,7 @@ public final class StageJob {
             }
             long offset = wantedByte;
             wantedByte = -1;
-            StagePlan.Parts next = parts.next(offset);
+            Parts next = parts.next(offset);
             if (next == null) {
                 break;
             }
@@ -302,9 +377,9 @@ public final class StageJob {
             // bandwidth.
             long ahead = isFirst && offset >= 0 ? 0 : Math.min(next.end() - next.first(), limit - i) - 1;
             source.expect(next.first() + 1 + (ahead == 0 ? 0 : Math.clamp(space.available(claim) / PART, 0, ahead)));
-            StagePlan.Parts done = stage(file, source, next, buffer);
+            Parts done = stage(file, source, next, buffer);
             parts.done(done);
-            windowEnd = done.end();
+
             windowParts -= inWindow ? 1 : 0;
         }
         if (!parts.isDone()) {
@@ -312,9 +387,13 @@ public final class StageJob {
             sliceParts = Math.clamp(limit * SLICE_NANOS / tookNanos, MIN_SLICE_PARTS, MAX_SLICE_PARTS);
             return partial && windowParts <= 0;
         }
-        if (damage != null) {
-            return true;
-        }
+        return damage != null || finish(file, released, source, buffer, partial);
+    }
+
+    /** Ends a job whose plan is done. Returns false if it has to start over. */
+    private boolean finish(
+            VolumeFile file, OfflineContents released, CopyReader source, MemorySegment buffer, boolean partial)
+            throws IOException, FsException {
         staging.stores
                 .all()
                 .forEach(store -> store.uses().add(ino, staging.clock.wallTime().seconds()));
@@ -328,7 +407,15 @@ public final class StageJob {
                 && OfflineFile.contents(staging, ino, file, now).version() == released.version()) {
             // Blocks are offline again, so start over, unless the file does not fit: they may then have been released
             // behind its reader.
-            return partial || restart(now);
+            plan = null;
+            if (!partial && ++rounds >= ROUNDS_MAX) {
+                throw new FsException(
+                        Errno.EAGAIN,
+                        Counted.of(now.offline(), "block is", "blocks are")
+                                + " still offline although the whole file was staged " + rounds
+                                + " times: something else releases it");
+            }
+            return partial;
         }
         staging.log.count(AgentCount.FILES_STAGED, 1);
         return true;
@@ -338,11 +425,11 @@ public final class StageJob {
      * Whether the next parts belong to the window, the stretch that is staged of a file that does not fit. A window
      * begins where a program waits, and does not wrap around to parts that were already read and released.
      */
-    private boolean isInWindow(StagePlan.Parts next, long wanted, boolean first, long archivedBytes) {
+    private boolean isInWindow(Parts next, long wanted, boolean first, long archivedBytes) {
         if (wanted >= 0 && (next.first() == wanted / PART || wanted >= archivedBytes)) {
             return true;
         }
-        return (!first || wanted < 0) && next.first() >= windowEnd;
+        return (!first || wanted < 0) && next.first() >= Objects.requireNonNull(plan).next;
     }
 
     /**
@@ -361,33 +448,20 @@ public final class StageJob {
         }
     }
 
-    /** Starts over, because the file was released while it was being staged. Fails after {@link #ROUNDS_MAX} rounds. */
-    private boolean restart(VolumeFile.State state) throws FsException {
-        plan = null;
-        if (++rounds < ROUNDS_MAX) {
-            return false;
-        }
-        throw new FsException(
-                Errno.EAGAIN,
-                Counted.of(state.offline(), "block is", "blocks are")
-                        + " still offline although the whole file was staged " + rounds
-                        + " times: something else releases it");
-    }
-
     /**
      * Stages the first of the given parts or, if they begin with a hole in the copy, that whole hole.
      *
      * @return the parts that were staged
      */
-    private StagePlan.Parts stage(VolumeFile file, CopyReader source, StagePlan.Parts parts, MemorySegment buffer)
+    private Parts stage(VolumeFile file, CopyReader source, Parts parts, MemorySegment buffer)
             throws IOException, FsException {
         long first = parts.first();
         long stored = source.nextStored(first);
-        StagePlan.Parts hole = new StagePlan.Parts(first, Math.min(stored, parts.end()));
+        Parts hole = new Parts(first, Math.min(stored, parts.end()));
         if (hole.end() > first && punch(file, hole.first() * PART, hole.end() * PART)) {
             return hole;
         }
-        StagePlan.Parts one = new StagePlan.Parts(first, first + 1);
+        Parts one = new Parts(first, first + 1);
         stagePart(file, source, one, buffer);
         return one;
     }
@@ -417,7 +491,7 @@ public final class StageJob {
     /**
      * Stages one part. A damaged part fails only the programs that wait for it, and the other parts are still staged.
      */
-    private void stagePart(VolumeFile file, CopyReader source, StagePlan.Parts part, MemorySegment buffer)
+    private void stagePart(VolumeFile file, CopyReader source, Parts part, MemorySegment buffer)
             throws IOException, FsException {
         long offset = part.first() * PART;
         MemorySegment contents;

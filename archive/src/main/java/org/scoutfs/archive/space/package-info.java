@@ -1,14 +1,18 @@
 /**
- * Staging: writes the contents of released files from a store back into the volume.
+ * Moves contents between the data device and the stores: it stages files that are needed, and releases those whose
+ * copies are safe.
+ *
+ * <h2>Staging</h2>
  *
  * <pre>
- *   programs that wait    ProgramRecalls     ┐                         SmallStaging: many small files with one call
- *   requests of users     RequestedRecalls   ├─ RecallQueue ─ Recaller
- *   a command             BulkStage          ┘                         StageJob: any file, a slice at a time
+ *   programs that wait    ProgramRecalls     ┐                ┌ SmallStaging: many small files with one call
+ *   requests of users     RequestedRecalls   ├─ RecallQueue ─┤
+ *   a command             BulkStage          ┘                └ StageJob: any file, a slice at a time
  * </pre>
  *
- * <p>The three classes on the left only find the files and handle their results. The {@code RecallQueue} decides what
- * runs when, with lanes for each store, and when a file is retried. A store whose media have to be loaded has its own
+ * <p>The three classes on the left only find the files and handle their {@code RecallResult}s. The {@code RecallQueue}
+ * decides what runs when, with lanes for each store, and when a file is retried. {@code OfflineFile} finds the copies
+ * of a file, and {@code StageSpace} the room for it. A store whose media have to be loaded has its own
  * {@code RecallLane}. Only one agent has the drives of such a store, so the others reach it through
  * {@code LoadRequests}.
  *
@@ -20,15 +24,16 @@
  *
  * <h2>Releasing</h2>
  *
- * <p>Releasing: frees the space on the data device of files whose copies are durable and sound.
- *
  * <p>{@code OnlineFiles}, {@code ReleaseRequests} and {@code NamedReleases} find the candidates. Every release goes
- * through {@code Releaser}, and every file must have enough {@code LastingCopies} and pass {@code CopyCheck}. The same
- * holds for the {@code ReadParts} of files that programs are still reading.
+ * through {@code Releaser}, also that of the {@code ReadParts} of files that programs are still reading:
  *
- * <p>A {@code CopyCheck} covers a batch of files, and gives a finding for each copy. {@code CheckResults} reports the
- * findings in the turn of each file. A file is freed only if each of its copies has the finding that it is safe, or if
- * an administrator has named a file that differs from its sound copies.
+ * <ol>
+ *   <li>{@code Holds} decides from the file's status whether it is due, and has enough {@code LastingCopies}.
+ *   <li>A {@code CopyCheck} reads the copies of a batch of files, and gives a finding for each. The
+ *       {@code ReleaseChecker} lets a file pass only if each of its copies has the finding that it is safe, or if an
+ *       administrator has named a file that differs from its sound copies.
+ *   <li>The releaser reads the status again, since a check may take hours, and the volume compares the data version.
+ * </ol>
  */
 @NullMarked
 package org.scoutfs.archive.space;

@@ -76,6 +76,11 @@ final class CountedStorage extends ForwardingStorage {
         });
     }
 
+    /** Only contents are limited and counted as traffic. */
+    private static StoreLink link(String name, StoreLink ofContents) {
+        return CONTENTS.stream().anyMatch(name::startsWith) ? ofContents : StoreLink.serial();
+    }
+
     private void checkWritable() throws IOException {
         guard.check();
         locks.check();
@@ -83,7 +88,7 @@ final class CountedStorage extends ForwardingStorage {
 
     @Override
     public Upload create(String name, long expectedBytes, StoreLink ignored) throws IOException {
-        StoreLink link = ObjectStorage.isContents(name) ? links.up() : StoreLink.serial();
+        StoreLink link = link(name, links.up());
         Upload upload = call(() -> below.create(name, expectedBytes, link));
         return new Upload() {
             @Override
@@ -117,9 +122,7 @@ final class CountedStorage extends ForwardingStorage {
 
     @Override
     public void read(String name, long position, ByteBuffer to) throws IOException {
-        if (ObjectStorage.isContents(name)) {
-            links.down().awaitRateLimit(to.remaining());
-        }
+        link(name, links.down()).awaitRateLimit(to.remaining());
         run(() -> below.read(name, position, to));
     }
 

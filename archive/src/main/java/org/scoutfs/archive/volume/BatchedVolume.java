@@ -42,7 +42,7 @@ import org.scoutfs.vfs.ArchiveQueries.SeqEntry;
  * {@link BulkOrder}. A call that throws nothing leaves all files out if it fails, and the calls for single files then
  * report why. Thread-safe.
  */
-abstract class BatchedVolume implements Volume, VolumeIndexes {
+public abstract class BatchedVolume implements Volume, VolumeIndexes {
     static final SeqEntry LAST = new SeqEntry(-1L, -1L);
     static final int GROUP = 1024;
 
@@ -63,8 +63,21 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
 
     private static final int PROGRAMS_BYTES_PER_FILE = 96;
 
-    /** Runs an order in the root directory, and returns the length of its answer. */
-    abstract int bulk(BulkOrder order, MemorySegment request, MemorySegment answer) throws FsException;
+    private final Orders orders;
+    private final int factsBytes;
+
+    /** Runs the orders of a mount in its root directory. */
+    @FunctionalInterface
+    interface Orders {
+        /** Returns the length of the answer. */
+        int run(BulkOrder order, MemorySegment request, MemorySegment answer) throws FsException;
+    }
+
+    /** @param factsBytes the room that is first offered for the facts of each file */
+    BatchedVolume(Orders orders, int factsBytes) {
+        this.orders = orders;
+        this.factsBytes = factsBytes;
+    }
 
     /** Ends the waits of some kinds of operation for a range of a file with an error, and returns their number. */
     abstract int dataWaitErr(long ino, long offset, long count, long ops, int error) throws FsException;
@@ -73,11 +86,6 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     abstract byte[] path(long ino) throws FsException;
 
     abstract VolumeUsage usage() throws FsException;
-
-    /** Returns how many bytes are first offered for the facts of this number of files. */
-    int factsRoom(int files) {
-        return ANSWER_BYTES;
-    }
 
     static Set<String> idents(Roster roster) {
         return roster.clients().keySet().stream()
@@ -135,7 +143,7 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     @Override
     public List<FileFacts> facts(List<Long> inos, boolean withLinks, Failed failed) throws FsException {
         List<FileFacts> all = new ArrayList<>();
-        int room = factsRoom(inos.size());
+        int room = (int) Math.min(ANSWER_BYTES, (long) inos.size() * factsBytes);
         for (int seen = 0; seen < inos.size(); ) {
             int first = seen;
             try (Arena arena = Arena.ofConfined()) {
@@ -184,7 +192,7 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
 
     @Override
     public void refresh() throws FsException {
-        bulk(BulkOrder.REFRESH_INDEXES, MemorySegment.NULL, MemorySegment.NULL);
+        orders.run(BulkOrder.REFRESH_INDEXES, MemorySegment.NULL, MemorySegment.NULL);
     }
 
     @Override
@@ -208,7 +216,7 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     boolean replaceRecord(RecordChange change) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment answer = arena.allocate(Outcome.BYTES);
-            bulk(BulkOrder.REPLACE_RECORDS, bytes(RecordChange.encode(List.of(change)), arena), answer);
+            orders.run(BulkOrder.REPLACE_RECORDS, bytes(RecordChange.encode(List.of(change)), arena), answer);
             int outcome = Le.i32(answer, 0);
             if (outcome < 0) {
                 throw new FsException(Errno.of(-outcome));
@@ -261,7 +269,7 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     public List<WaitingProgram> waitingPrograms(List<Long> inos) throws FsException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment answer = arena.allocate(PROGRAMS_BYTES + (long) inos.size() * PROGRAMS_BYTES_PER_FILE);
-            int bytes = bulk(BulkOrder.WAITING_PROGRAMS, request("", inos, arena), answer);
+            int bytes = orders.run(BulkOrder.WAITING_PROGRAMS, request("", inos, arena), answer);
             return Recalls.readPrograms(answer.asSlice(0, bytes));
         }
     }
@@ -302,7 +310,7 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     /** Sends a batch call, and returns the length of the answer; 0 if the call has failed. */
     private int trySend(BulkOrder order, MemorySegment request, MemorySegment answer) {
         try {
-            return bulk(order, request, answer);
+            return orders.run(order, request, answer);
         } catch (FsException e) {
             return 0;
         }
@@ -311,12 +319,12 @@ abstract class BatchedVolume implements Volume, VolumeIndexes {
     /** Sends a batch, and repeats it once after EIO, with which a crash of the daemon ends every running ioctl. */
     private int sendTwice(BulkOrder order, MemorySegment in, MemorySegment out) throws FsException {
         try {
-            return bulk(order, in, out);
+            return orders.run(order, in, out);
         } catch (FsException e) {
             if (e.errno() != Errno.EIO) {
                 throw e;
             }
-            return bulk(order, in, out);
+            return orders.run(order, in, out);
         }
     }
 }

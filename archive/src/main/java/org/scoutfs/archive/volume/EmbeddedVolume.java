@@ -1,7 +1,6 @@
 package org.scoutfs.archive.volume;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.NumberedInodes;
 import org.scoutfs.common.ioctl.FileCalls;
 import org.scoutfs.common.mounts.Roster;
@@ -37,7 +35,7 @@ import org.scoutfs.vfs.Vfs;
  * A volume that this process has mounted itself. It directly calls the code behind the ioctls that
  * {@link MountedVolume} uses, without the kernel.
  */
-public class EmbeddedVolume extends BatchedVolume {
+public final class EmbeddedVolume extends BatchedVolume {
     public static final SimpleCredentials CALLER = SimpleCredentials.root();
 
     private static final int MAX_ENTRIES = 1024;
@@ -62,6 +60,12 @@ public class EmbeddedVolume extends BatchedVolume {
      * @param mount still belongs to the caller, who unmounts it
      */
     public EmbeddedVolume(Host host, Mount mount, DeviceOpener meta) {
+        this(host, mount, meta, (order, request, answer) -> order.run(mount.vfs(), CALLER, ROOT, request, answer));
+    }
+
+    EmbeddedVolume(Host host, Mount mount, DeviceOpener meta, Orders orders) {
+        // Most calls ask for the facts of one file, and clearing a mebibyte would take longer than they do.
+        super(orders, 4096);
         this.host = host;
         this.mount = mount;
         this.vfs = mount.vfs();
@@ -156,11 +160,6 @@ public class EmbeddedVolume extends BatchedVolume {
     }
 
     @Override
-    int bulk(BulkOrder order, MemorySegment request, MemorySegment answer) throws FsException {
-        return order.run(vfs, CALLER, ROOT, request, answer);
-    }
-
-    @Override
     public List<XattrIndexEntry> index(XattrIndexEntry first, XattrIndexEntry last, int limit) throws FsException {
         return vfs.archiveQueries().xattrIndex(CALLER, first, last, limit);
     }
@@ -192,12 +191,6 @@ public class EmbeddedVolume extends BatchedVolume {
     @Override
     public long[] group(long ino) throws FsException {
         return vfs.archiveQueries().allocatedInos(CALLER, ino & -GROUP, GROUP);
-    }
-
-    /** Most calls ask for one file, and clearing a mebibyte would take longer than they do. */
-    @Override
-    int factsRoom(int files) {
-        return (int) Math.min(ANSWER_BYTES, 4096L * files);
     }
 
     @Override

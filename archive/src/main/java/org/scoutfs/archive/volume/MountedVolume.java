@@ -52,8 +52,10 @@ public final class MountedVolume extends BatchedVolume {
      * @throws FsException ENOTTY if no volume is mounted there
      */
     public MountedVolume(String path) throws FsException {
+        IoctlFile root = IoctlFile.open(path, OpenFlags.O_RDONLY);
+        super(root::bulk, ANSWER_BYTES);
         this.path = path;
-        this.root = IoctlFile.open(path, OpenFlags.O_RDONLY);
+        this.root = root;
 
         try {
             this.ids = root.statfsMore();
@@ -256,11 +258,6 @@ public final class MountedVolume extends BatchedVolume {
     @Override
     int dataWaitErr(long ino, long offset, long count, long ops, int error) throws FsException {
         return root.dataWaitErr(ino, 0, offset, count, ops, error);
-    }
-
-    @Override
-    int bulk(BulkOrder order, MemorySegment request, MemorySegment answer) throws FsException {
-        return root.bulk(order, request, answer);
     }
 
     @Override

@@ -2,10 +2,8 @@ package org.scoutfs.archive.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.RecordChange;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
@@ -18,12 +16,9 @@ class BatchedVolumeTest {
         try (Cluster cluster = new Cluster(1, 1)) {
             Cluster.Node node = cluster.member(0);
             cluster.run(node::mount);
-            Volume volume = new EmbeddedVolume(node.host, node.get(), cluster.meta::open) {
-                @Override
-                int bulk(BulkOrder order, MemorySegment request, MemorySegment answer) throws FsException {
-                    throw new FsException(Errno.ENOTTY);
-                }
-            };
+            Volume volume = new EmbeddedVolume(node.host, node.get(), cluster.meta::open, (_, _, _) -> {
+                throw new FsException(Errno.ENOTTY);
+            });
             assertThat(volume.readSmall(List.of(1L, 2L), "scoutfs.hide.x")).isEmpty();
             assertThat(volume.replaceRecords(List.of(new RecordChange(1, "scoutfs.hide.x", null, "v"))))
                     .isEmpty();

@@ -81,7 +81,7 @@ public final class ArchiveTarget {
     }
 
     /** Returns whether {@code -p} or an operand names the volume. */
-    public boolean namesVolume() {
+    private boolean namesVolume() {
         if (volume == null) {
             volume = spec.commandLine().getCommandSpec().positionalParameters().stream()
                     .filter(operand -> PATH_LABELS.contains(operand.paramLabel()))
@@ -238,7 +238,7 @@ public final class ArchiveTarget {
     }
 
     /** Opens a tape store like {@link #openTapes}, for a command that takes exactly one. */
-    public ArchiveStore openTape(Host host) throws FsException, IOException {
+    ArchiveStore openTape(Host host) throws FsException, IOException {
         List<ArchiveStore> tapes = !stores.isEmpty() && stores.names().size() > 1 ? List.of() : openTapes(host);
         if (tapes.size() != 1) {
             tapes.forEach(ArchiveStore::close);

@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that decide when a tape store writes a batch to tape. */
-public final class BatchOptions {
+final class BatchOptions {
     private static final long MIN_BYTES = 1L << 20;
     private static final long MAX_BYTES = 1L << 40;
     private static final long MAX_SECONDS = TimeUnit.DAYS.toSeconds(7);
@@ -45,7 +45,7 @@ public final class BatchOptions {
      *
      * @param device the changer or drive; null if the user has named none
      */
-    public Attachment with(@Nullable String device) {
+    Attachment with(@Nullable String device) {
         if (batchBytes != null && (batchBytes < MIN_BYTES || batchBytes > MAX_BYTES)) {
             throw new ParameterException(spec.commandLine(), "--batch must be from 1M to 1T");
         }

@@ -15,7 +15,7 @@ public final class AgeClass {
     public static final long SPACE_ONLY = DEFAULT + 1;
 
     /** Only the file's stub is online, so a release would free nothing. */
-    public static final long STUB = DEFAULT + 2;
+    static final long STUB = DEFAULT + 2;
 
     /** The file is pinned, or its rule never releases it. */
     public static final long KEPT = DEFAULT + 3;

@@ -41,7 +41,7 @@ public record Rule(
     static final Rule UNPLACED = new Rule("unknown", Set.of(NO_STORE), false, false, UNSET, UNSET, Stub.NONE);
 
     /** The rule for a file with {@link GatewayFlags#NO_ARCHIVE}. */
-    public static final Rule GATEWAY = new Rule("no-archive flag", Set.of(), false, false, UNSET, UNSET, Stub.NONE);
+    static final Rule GATEWAY = new Rule("no-archive flag", Set.of(), false, false, UNSET, UNSET, Stub.NONE);
 
     public boolean archives() {
         return stores == null || !stores.isEmpty();

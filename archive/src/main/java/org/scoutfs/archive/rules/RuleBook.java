@@ -84,7 +84,7 @@ public final class RuleBook {
     /**
      * Reports a trouble if a rule names a store that is not among the agent's stores, and clears the trouble otherwise.
      */
-    public void reportMissingStores(Rules rules, Set<Long> stores) {
+    void reportMissingStores(Rules rules, Set<Long> stores) {
         Rule lacking = rules.all().stream()
                 .filter(rule -> !rule.equals(Rule.UNPLACED))
                 .filter(rule -> rule.stores() != null && !stores.containsAll(rule.stores()))

@@ -239,7 +239,7 @@ public record ArchiveSettings(
     }
 
     /** Returns a name that no store has yet, made from the last part of a place. */
-    public String unusedName(String place) {
+    private String unusedName(String place) {
         String last = StorageKinds.withoutOptions(place).replaceAll("/+$", "").replaceAll(".*/", "");
         String plain = last.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[._-]+", "");
         String base = plain.isEmpty() ? "store" : plain.substring(0, Math.min(plain.length(), 28));

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Copy;
 import org.scoutfs.archive.store.DamagedCopies;
 import org.scoutfs.archive.store.GivenSum;
 import org.scoutfs.archive.store.OfflineContents;
@@ -132,7 +133,7 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
         List<ArchiveRecord> copies = copies();
         Set<Long> stores = copies.stream().map(ArchiveRecord::store).collect(Collectors.toSet());
         return copies.stream()
-                .filter(copy -> RecallMark.names(facts, copy))
+                .filter(copy -> Copy.wasRecalled(facts, copy))
                 .filter(copy ->
                         lastResort ? !wanted.isEmpty() : wanted.contains(copy.store()) && stores.containsAll(wanted))
                 .map(copy -> withWanted(Set.of(copy.store())))

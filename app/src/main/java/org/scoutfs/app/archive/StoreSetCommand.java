@@ -108,9 +108,6 @@ final class StoreSetCommand extends ListingCommand {
     protected void list(Output out) throws FsException, IOException {
         boolean ofTape = tape != null || drivesOnly || !batches.isEmpty();
         boolean ofTraffic = up != null || down != null || check != null;
-        if (name.isEmpty() && !drivesOnly) {
-            throw mistake("name a store");
-        }
         if (ofTape && (ofTraffic || keyCopy != null)) {
             throw mistake("give the options of tape in a command of their own");
         }
@@ -118,6 +115,12 @@ final class StoreSetCommand extends ListingCommand {
         requireLimit("--download-limit", down);
         if (check != null && !check.equalsIgnoreCase(READ) && !check.equalsIgnoreCase(CHECKSUM)) {
             throw mistake("--release-check is 'read' or 'checksum', not '" + ShownText.of(check) + "'");
+        }
+        if (tape != null && tape.isBlank()) {
+            throw mistake("--tape takes a device such as /dev/sg4, or nothing");
+        }
+        if (name.isEmpty() && !drivesOnly) {
+            throw mistake("name a store");
         }
         AgentLog log = ArchiveTarget.log(commandLine().getCommandSpec());
         try (Host host = Host.system()) {

@@ -84,6 +84,6 @@ class StoreOptionsTest {
             Agent agent = new Agent(places, options, host, fixture.log, opener, TapeWork.of(TapeAccess.ofHost()));
             assertThatThrownBy(agent::run).hasMessageContaining("has [4]");
         }
-        assertThat(fixture.lines.toString()).contains("without the store " + damaged, "tape attach");
+        assertThat(fixture.lines.toString()).contains("without the store " + damaged, "store set NAME --tape");
     }
 }

@@ -40,7 +40,7 @@ public final class AgeChunks {
     }
 
     /** Encrypts the first bytes of {@code plain} into {@code stored}, and returns their new length. */
-    public int encrypt(long chunk, boolean last, byte[] plain, int length, byte[] stored) throws IOException {
+    int encrypt(long chunk, boolean last, byte[] plain, int length, byte[] stored) throws IOException {
         try {
             return cipher(Cipher.ENCRYPT_MODE, chunk, last).doFinal(plain, 0, length, stored);
         } catch (GeneralSecurityException e) {

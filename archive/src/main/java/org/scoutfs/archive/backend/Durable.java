@@ -29,7 +29,7 @@ public final class Durable {
     }
 
     /** Creates a folder and its missing parents durably, up to {@code top}, which must exist. */
-    public static void makeFolder(@Nullable Path folder, Path top) throws IOException {
+    static void makeFolder(@Nullable Path folder, Path top) throws IOException {
         if (folder == null || folder.equals(top) || Files.isDirectory(folder)) {
             return;
         }
@@ -38,7 +38,7 @@ public final class Durable {
         syncFolder(folder.getParent());
     }
 
-    public static void syncFolder(@Nullable Path folder) throws IOException {
+    static void syncFolder(@Nullable Path folder) throws IOException {
         if (folder != null) {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);

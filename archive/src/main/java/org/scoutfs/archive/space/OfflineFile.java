@@ -232,9 +232,9 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
             throws FsException {
         for (KnownStore store : stores.settings().stores()) {
             if (!store.state().isUsable() && record(ino, file, store.id()) != null) {
-                return new DamagedObjectException(
-                        "no store in use has it; a copy is in the store " + store.shown() + ", which is "
-                                + store.state().word() + "; to use that store again, run 'scoutfs archive store add'");
+                return new DamagedObjectException("no store in use has it; a copy is in the store " + store.shown()
+                        + ", which is " + store.state().word()
+                        + "; to use that store again, run 'scoutfs archive store accept " + store.name() + "'");
             }
         }
         return new DamagedObjectException(reasons.isEmpty() ? "no store has a sound copy" : String.join("; ", reasons));

@@ -53,13 +53,9 @@ public final class ProgramRecalls {
     private final AgentLog log;
     private final ReadAhead readAhead;
     private final boolean recalls;
-    private final RecallQueue.Listener listener = new Results();
 
     /** The files that wait for a restore from cold storage, or for their medium. */
     private final Set<Long> cold = ConcurrentHashMap.newKeySet();
-
-    /** For each queued file, the offset at which a program was waiting when the file was queued. */
-    private final Map<Long, Long> awaitedBytes = new ConcurrentHashMap<>();
 
     private final AtomicLong turns = new AtomicLong();
     private long nextAdviceNanos;
@@ -146,12 +142,10 @@ public final class ProgramRecalls {
                 refuse(ino);
             } else if (queue.recalls() < MAX_FILES || queue.waiting(uid, RecallQueue.Priority.PROGRAM) < USER_FILES) {
                 turns.incrementAndGet();
-                awaitedBytes.put(ino, wait.getValue());
+
                 OfflineFile offline =
                         file == null ? OfflineFile.unknown(ino) : OfflineFile.of(file, staging.stores.all());
-                if (!queue.recall(offline, wait.getValue(), uid, listener)) {
-                    awaitedBytes.remove(ino);
-                }
+                queue.recall(offline, wait.getValue(), uid, new Results(wait.getValue()));
             }
         }
     }
@@ -186,6 +180,13 @@ public final class ProgramRecalls {
     }
 
     private final class Results implements RecallQueue.Listener {
+        /** The offset at which a program was waiting when the file was queued. */
+        private final long offset;
+
+        Results(long offset) {
+            this.offset = offset;
+        }
+
         @Override
         public void starting(long ino, int uid) {
             try {
@@ -204,17 +205,17 @@ public final class ProgramRecalls {
                 log.troubles().clearCold(ino);
             }
             try {
-                handleResult(ino, uid, result);
+                handleResult(ino, offset, uid, result);
             } catch (FsException e) {
                 reportPostponed(ino, Failures.reason(e));
             } finally {
-                awaitedBytes.remove(ino);
+
                 turns.incrementAndGet();
             }
         }
     }
 
-    private void handleResult(long ino, int uid, RecallResult result) throws FsException {
+    private void handleResult(long ino, long offset, int uid, RecallResult result) throws FsException {
         if (result instanceof RecallResult.Later later) {
             Pressure pressure = staging.context().pressure();
             String problem = later.problem();
@@ -229,7 +230,7 @@ public final class ProgramRecalls {
         log.troubles().clear(ArchiveTrouble.STAGING, ino);
         switch (result) {
             case RecallResult.Cold _ -> waitsForCold(ino);
-            case RecallResult.Unloaded _ -> requestLoad(ino, uid);
+            case RecallResult.Unloaded _ -> requestLoad(ino, offset, uid);
             case RecallResult.Failed failed when !failed.inPart() -> fail(ino, failed.why());
             // A file that has changed but still exists is queued again by the next poll.
             case RecallResult.Changed _ when !volume.isOpenable(ino) -> fail(ino, "it was removed");
@@ -246,11 +247,11 @@ public final class ProgramRecalls {
      * Sets stage requests for a file on tape and its neighbours. The waiting programs continue when any host has staged
      * the contents.
      */
-    private void requestLoad(long ino, int uid) throws FsException {
+    private void requestLoad(long ino, long offset, int uid) throws FsException {
         VolumeIndexes indexes = staging.indexes();
         IndexMark mark = new IndexMark(IndexMark.Kind.STAGE, Integer.toUnsignedLong(uid), LoadRequests.PROGRAM);
         try {
-            if (staging.loadRequests.request(indexes, ino, mark, awaitedBytes.getOrDefault(ino, 0L))) {
+            if (staging.loadRequests.request(indexes, ino, mark, offset)) {
                 IndexMark ahead = new IndexMark(IndexMark.Kind.STAGE, mark.high(), LoadRequests.NO_PROGRAM);
                 List<Long> neighbours = readsAhead(uid) ? readAhead.onSameMedium(ino, uid) : List.of();
                 indexes.change(

@@ -222,17 +222,14 @@ public final class RecallQueue {
     }
 
     /**
-     * Adds a file that a program waits for at an offset. Staging starts with the next {@link #poll}.
-     *
-     * @return false if read-ahead has just begun to stage the file
+     * Adds a file that a program waits for at an offset. Staging starts with the next {@link #poll}, unless read-ahead
+     * has just begun it.
      */
-    boolean recall(OfflineFile file, long offset, int uid, Listener listener) {
+    void recall(OfflineFile file, long offset, int uid, Listener listener) {
         StageJob job = new StageJob(staging, file, offset);
-        if (recalled.putIfAbsent(file.ino(), job) != null) {
-            return false;
+        if (recalled.putIfAbsent(file.ino(), job) == null) {
+            enqueue(List.of(new Piece(List.of(file), job, uid, Priority.PROGRAM, listener, true)), false);
         }
-        enqueue(List.of(new Piece(List.of(file), job, uid, Priority.PROGRAM, listener, true)), false);
-        return true;
     }
 
     /**

@@ -204,7 +204,7 @@ public final class Releaser {
      * Releases a file that an administrator has named. It is released even if the data device has other bytes than the
      * copy of the same data version.
      */
-    public Result releaseNamed(long ino) throws FsException, IOException {
+    Result releaseNamed(long ino) throws FsException, IOException {
         return release(ino, 0, true);
     }
 

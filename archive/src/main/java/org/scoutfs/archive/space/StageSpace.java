@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.Pressure;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -97,6 +98,20 @@ final class StageSpace {
         }
     }
 
+    /** Returns the room as it is now, for a caller that asks about many files. */
+    RecallLane.Room snapshot() throws FsException {
+        Volume.Space device = volume.space();
+        long free = available(Claim.AHEAD) + device.reserveBytes();
+        return (bytes, program) -> {
+            long wanted = program ? Math.min(bytes, ArchiveStore.PART_BYTES) : bytes;
+            boolean fits = wanted <= free - leftFree(device, program ? Claim.AWAITED : Claim.REQUEST, wanted);
+            if (!fits) {
+                demand(device, wanted, program);
+            }
+            return fits;
+        };
+    }
+
     /**
      * Whether there is ample room for contents that nobody has asked for: many times their size, beyond twice the
      * reserve.
@@ -173,12 +188,15 @@ final class StageSpace {
     void demand(long bytes, Claim claim) throws FsException {
         lock.lock();
         try {
-            Volume.Space known = space == null ? volume.space() : space;
-            if (bytes <= known.totalBytes() - known.reserveBytes()) {
-                pressure.noteShortage(bytes, claim == Claim.AWAITED);
-            }
+            demand(space == null ? volume.space() : space, bytes, claim == Claim.AWAITED);
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void demand(Volume.Space device, long bytes, boolean programWaits) {
+        if (bytes <= device.totalBytes() - device.reserveBytes()) {
+            pressure.noteShortage(bytes, programWaits);
         }
     }
 
@@ -190,20 +208,18 @@ final class StageSpace {
             // The volume's own figure still counts as free what was staged since its last commit.
             long available = available(claim, bytes, false);
             long leftBytes = leftFree(Objects.requireNonNull(space), claim, bytes);
-            return noRoom(bytes, Math.max(0, available + leftBytes), leftBytes);
+
+            return new FsException(
+                    Errno.ENOSPC,
+                    ("staging needs %s, but the data device has about %s free, and %s must be left to writers:"
+                                    + " make room with 'scoutfs archive release' on other files")
+                            .formatted(
+                                    ByteSizes.humanSpaced(bytes),
+                                    ByteSizes.humanSpaced(Math.max(0, available + leftBytes)),
+                                    ByteSizes.humanSpaced(leftBytes)));
+
         } finally {
             lock.unlock();
         }
-    }
-
-    private static FsException noRoom(long bytes, long freeBytes, long leftBytes) {
-        return new FsException(
-                Errno.ENOSPC,
-                ("staging needs %s, but the data device has about %s free, and %s must be left to writers:"
-                                + " make room with 'scoutfs archive release' on other files")
-                        .formatted(
-                                ByteSizes.humanSpaced(bytes),
-                                ByteSizes.humanSpaced(freeBytes),
-                                ByteSizes.humanSpaced(leftBytes)));
     }
 }

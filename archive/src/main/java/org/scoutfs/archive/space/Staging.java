@@ -19,7 +19,6 @@ import org.scoutfs.archive.store.CopyReader;
 import org.scoutfs.archive.store.OfflineContents;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.store.UnloadedException;
-import org.scoutfs.archive.volume.Pressure;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
 import org.scoutfs.archive.volume.VolumeIndexes;
@@ -153,20 +152,7 @@ public final class Staging {
 
     /** Returns a snapshot of the room for staging, for a lane that chooses among many files. */
     public RecallLane.Room room() throws FsException {
-        Volume.Space device = volume.space();
-        long forRequests = space.available(StageSpace.Claim.REQUEST);
-        long forLarge = space.available(StageSpace.Claim.AHEAD);
-        long forPrograms = space.available(StageSpace.Claim.AWAITED);
-        Pressure pressure = context.pressure();
-        return (bytes, program) -> {
-            long wanted = program ? Math.min(bytes, ArchiveStore.PART_BYTES) : bytes;
-            boolean large = bytes > device.totalBytes() / 100.0 * pressure.requestPercent();
-            boolean fits = wanted <= (program ? forPrograms : large ? forLarge : forRequests);
-            if (!fits && wanted <= device.totalBytes() - device.reserveBytes()) {
-                pressure.noteShortage(wanted, program);
-            }
-            return fits;
-        };
+        return space.snapshot();
     }
 
     public OfflineFile offline(FileFacts file) {

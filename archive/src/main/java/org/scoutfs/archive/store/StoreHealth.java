@@ -228,6 +228,9 @@ public final class StoreHealth {
     /** Waits until one of some calls has ended, and returns whether one has in time. */
     static boolean awaitAny(HostClock clock, Collection<? extends CompletableFuture<?>> calls, long nanos)
             throws InterruptedIOException {
+        if (calls.stream().anyMatch(CompletableFuture::isDone)) {
+            return true;
+        }
         CompletableFuture<?> any = CompletableFuture.anyOf(calls.toArray(CompletableFuture<?>[]::new));
         ReentrantLock lock = new ReentrantLock();
         Condition ended = lock.newCondition();

@@ -398,7 +398,7 @@ public final class StoreSet implements AutoCloseable {
     }
 
     /** Sorts stores so that the one to read from comes first. */
-    public List<ArchiveStore> bestFirst(Collection<ArchiveStore> some) {
+    List<ArchiveStore> bestFirst(Collection<ArchiveStore> some) {
         Map<ArchiveStore, Long> expected = new HashMap<>();
         some.forEach(store -> expected.put(store, health(store).expectedNanosAndDecay()));
         return some.stream().sorted(Comparator.comparing(expected::get)).toList();

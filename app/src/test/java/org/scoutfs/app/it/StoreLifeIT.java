@@ -284,7 +284,9 @@ class StoreLifeIT {
     private static void aRetiredStoreIsNeededWhileItsHeirIsLost() throws IOException {
         String advice = "scoutfs archive store accept old";
         assertThat(run("store lose", "--force", "new").err()).contains(advice);
+        succeed("settings", "--unset", "min-copies");
         assertThat(details()).contains("min-copies is 2, but the volume has 1");
+        ArchiveAgent.acceptOneCopy(root);
         for (String command : List.of("store retire", "store lose")) {
             InProcess.Result refused = run(command, "old");
             assertThat(refused.exitCode()).isOne();

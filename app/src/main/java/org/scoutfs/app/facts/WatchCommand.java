@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.common.command.CommandWithHelp;
 import org.scoutfs.common.mounts.MountFacts;
@@ -39,7 +40,8 @@ public abstract class WatchCommand extends CommandWithHelp implements Callable<I
     /** They may go away later. */
     protected final void checkStores() {
         stores.forEach(store -> check(
-                !store.contains("/") || Storages.hasPlace(store), "--store: there is no directory '" + store + "'"));
+                KnownStore.NAME.matcher(store).matches() || Storages.hasPlace(store),
+                "--store: there is no directory '" + store + "'"));
     }
 
     /** The same for mounts and stores. */

@@ -87,10 +87,11 @@ final class PastPaths implements AutoCloseable {
     /** @param follows whether a symbolic link to a directory is followed in the last name too */
     UserPath resolve(String given, boolean follows) throws FsException, IOException {
         UserPath path = UserPath.of(given, follows, questions);
-        if (stores.isEmpty() && !FuseAccess.isRoot()) {
+        MountTable.Entry mount = mounts.around(path.path());
+        // After a chroot into a volume, the table does not have its mount.
+        if (stores.isEmpty() && (mount == null || !FuseAccess.isRoot())) {
             return path;
         }
-        MountTable.Entry mount = mounts.around(path.path());
         if (mount != null && mount.type().endsWith("scoutfs")) {
             if (!pasts.containsKey(mount.mountPoint())) {
                 pasts.put(mount.mountPoint(), openMounted(mount.mountPoint()));
@@ -115,21 +116,22 @@ final class PastPaths implements AutoCloseable {
 
     /** Returns nothing if the stores are hidden from this process, as from the root of a container. */
     private Optional<Past> openMounted(String mountPoint) throws FsException, IOException {
-        Volume volume = new MountedVolume(mountPoint);
-        opened.push(volume);
-        if (namedVolume != null) {
-            try (Volume named = new MountedVolume(namedVolume)) {
-                if (named.fsid() != volume.fsid()) {
-                    throw new FsException(Errno.EXDEV, "it is not on the volume at " + namedVolume);
-                }
-            }
-        }
+        Volume volume = null;
         ArchiveSettings settings = ArchiveSettings.NONE;
         try {
+            volume = new MountedVolume(mountPoint);
+            opened.push(volume);
             settings = ArchiveSettings.read(volume);
         } catch (FsException e) {
             if (e.errno() != Errno.EPERM && e.errno() != Errno.EACCES) {
                 throw e;
+            }
+        }
+        if (namedVolume != null && volume != null) {
+            try (Volume named = new MountedVolume(namedVolume)) {
+                if (named.fsid() != volume.fsid()) {
+                    throw new FsException(Errno.EXDEV, "it is not on the volume at " + namedVolume);
+                }
             }
         }
         if (stores.isEmpty() && settings.ids(KnownStore.State::isUsable).isEmpty()) {

@@ -10,12 +10,7 @@ import org.scoutfs.libc.NameText;
 import org.scoutfs.libc.ShownText;
 
 /** A line of {@code scoutfs archive log}. */
-public record LogRow(Moment moment) implements Row {
-
-    /** Formats a Unix time for users, in the local time zone. */
-    public static String time(long unixSeconds) {
-        return LocalTimes.text(unixSeconds);
-    }
+record LogRow(Moment moment) implements Row {
 
     private ShownInode file() {
         return new ShownInode(moment.inode().item(), moment.stored());
@@ -28,7 +23,7 @@ public record LogRow(Moment moment) implements Row {
             case RENAMED -> "renamed" + (moment.name().length == 0 ? "" : " to " + NameText.decode(moment.name()));
             case REMOVED -> "removed";
         };
-        return time(moment.state().unixSeconds()) + "  " + ShownText.of(what) + "\n";
+        return LocalTimes.text(moment.state().unixSeconds()) + "  " + ShownText.of(what) + "\n";
     }
 
     @Override

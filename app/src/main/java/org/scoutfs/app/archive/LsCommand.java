@@ -47,14 +47,14 @@ import picocli.CommandLine.Parameters;
             "  scoutfs archive ls --at 3h /mnt/volume/projects",
             "  scoutfs archive ls --store /mnt/cold --at yesterday /projects"
         })
-class LsCommand extends ListingCommand {
+final class LsCommand extends ListingCommand {
     private static final String DELETED_LINE = "%-19s %11s  %-12s  %s\n";
 
     @Mixin
     private ArchiveTarget target = new ArchiveTarget();
 
     @Option(names = "--deleted", description = "List the deleted files and directories at and below DIR, of all times.")
-    boolean deleted;
+    private boolean deleted;
 
     @Option(names = "--at", paramLabel = "TIME", converter = Moment.class, description = Moment.AT)
     private Moment.@Nullable At at;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.volume.FileRun;
+import org.scoutfs.archive.space.BulkStage;
 import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.host.HostClock;
@@ -64,7 +64,7 @@ final class ColdFiles {
                 pause = Math.min(MAX_POLL_SECONDS, pause + pause / 2)) {
             if (files != reported) {
                 reported = files;
-                progress.accept(FileRun.waitingText(
+                progress.accept(BulkStage.waitingText(
                         files, " in " + Counted.of(byObject.size(), "object") + " of cold storage or tape"));
             }
             sleep(pause);

@@ -302,9 +302,4 @@ public final class Catalog {
     public boolean has(CatalogState state) throws IOException {
         return storage.info(state.name()) != null;
     }
-
-    /** Returns the total size of the segments that this instance has written, including those of merges. */
-    long writtenBytes() {
-        return segments.writtenBytes();
-    }
 }

@@ -3,7 +3,6 @@ package org.scoutfs.archive.catalog;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.Workers;
@@ -20,7 +19,6 @@ final class StoredSegments {
     private final ObjectStorage storage;
     private final LongSupplier ids;
     private final @Nullable HostThreads compressors;
-    private final AtomicLong written = new AtomicLong();
 
     /**
      * Creates access to the segments in a storage.
@@ -56,14 +54,9 @@ final class StoredSegments {
             }
             Segment segment = writer.finish();
             upload.finish();
-            written.addAndGet(segment.bytes());
+
             return segment;
         }
-    }
-
-    /** Returns the total size of the segments that this instance has written. */
-    long writtenBytes() {
-        return written.get();
     }
 
     SegmentReader open(Segment segment, BlockCache cache) throws IOException {

@@ -98,6 +98,7 @@ public final class VerifyCommand extends FilesCommand {
     @Option(
             names = "--cartridge",
             paramLabel = "BARCODE",
+            arity = "1..*",
             split = ",",
             description = "Read these cartridges of a tape store whole, and compare them with its indexes.")
     private List<String> barcodes = List.of();

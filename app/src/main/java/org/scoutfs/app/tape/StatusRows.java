@@ -135,7 +135,11 @@ final class StatusRows {
         }
         List<TapeAlert> alerts = device.alerts();
         if (alerts != null) {
-            row.rows("alerts", alerts.stream().map(StatusRows::alert).toList());
+            row.rows(
+                    "alerts",
+                    alerts.stream()
+                            .map(alert -> alert(alert.flag(), alert.text()))
+                            .toList());
         }
         return device.problem().isEmpty() ? row : row.text("problem", device.problem());
     }
@@ -191,8 +195,8 @@ final class StatusRows {
                 .flag("abnormal", element.abnormal());
     }
 
-    private static Row alert(TapeAlert alert) {
-        return NamedValues.shownAs("").unsigned("flag", alert.flag()).text("text", alert.text());
+    static Row alert(int flag, String text) {
+        return NamedValues.shownAs("").unsigned("flag", flag).text("text", text);
     }
 
     private static String barcode(Element element) {

@@ -3,11 +3,12 @@ package org.scoutfs.app.tape;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,10 +18,12 @@ import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.Attachment;
 import org.scoutfs.archive.tape.CartridgeRecord;
+import org.scoutfs.archive.tape.CartridgeRecords;
 import org.scoutfs.archive.tape.CatalogOnTape;
 import org.scoutfs.archive.tape.DeadCopies;
 import org.scoutfs.archive.tape.JobFiles;
 import org.scoutfs.archive.tape.JobReport;
+import org.scoutfs.archive.tape.JobRequest;
 import org.scoutfs.archive.tape.JobRunner;
 import org.scoutfs.archive.tape.LibraryReport;
 import org.scoutfs.archive.tape.TapeProgress;
@@ -70,7 +73,10 @@ final class StoreRows {
                     .text("advice", problem.advice()));
         }
         if (library != null) {
-            drives(library.drives());
+            table(
+                    "drive",
+                    List.of("device", "state", "cartridge", "errors", "problem"),
+                    library.drives().stream().map(StoreRows::drive).toList());
         }
         cartridges();
         jobs();
@@ -114,117 +120,81 @@ final class StoreRows {
                         .texts("left_out", library.stock().leftOut());
     }
 
-    private void drives(List<LibraryReport.Drive> drives) {
-        Iterator<String> lines = table(
-                List.of("drive", "device", "state", "cartridge", "errors", "problem"),
-                drives.stream()
-                        .map(drive -> List.of(
-                                drive.serial(),
-                                drive.device(),
-                                drive.use().replace('_', ' '),
-                                drive.cartridge(),
-                                Long.toString(drive.errors()),
-                                Stream.concat(
-                                                Stream.of(drive.why()),
-                                                drive.alerts().stream().map(LibraryReport.Flag::text))
-                                        .filter(text -> !text.isEmpty())
-                                        .collect(Collectors.joining("; ")))));
-        for (LibraryReport.Drive drive : drives) {
-            out.row(NamedValues.shownAs(lines.next())
-                    .text("kind", "drive")
-                    .text("serial", drive.serial())
-                    .text("device", drive.device())
-                    .text("state", drive.use())
-                    .text("barcode", drive.cartridge())
-                    .unsigned("errors", drive.errors())
-                    .flag("needs_cleaning", drive.needsCleaning())
-                    .rows(
-                            "alerts",
-                            drive.alerts().stream()
-                                    .map(flag -> NamedValues.shownAs("")
-                                            .unsigned("flag", flag.number())
-                                            .text("text", flag.text()))
-                                    .toList())
-                    .text("problem", drive.why()));
-        }
+    private static Line drive(LibraryReport.Drive drive) {
+        String problems = Stream.concat(
+                        Stream.of(drive.why()), drive.alerts().stream().map(LibraryReport.Flag::text))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+        return new Line(
+                List.of(
+                        drive.serial(),
+                        drive.device(),
+                        drive.use().replace('_', ' '),
+                        drive.cartridge(),
+                        Long.toString(drive.errors()),
+                        problems),
+                row -> row.text("serial", drive.serial())
+                        .text("device", drive.device())
+                        .text("state", drive.use())
+                        .text("barcode", drive.cartridge())
+                        .unsigned("errors", drive.errors())
+                        .flag("needs_cleaning", drive.needsCleaning())
+                        .rows(
+                                "alerts",
+                                drive.alerts().stream()
+                                        .map(flag -> StatusRows.alert(flag.number(), flag.text()))
+                                        .toList())
+                        .text("problem", drive.why()));
     }
 
-    private record Entry(
-            String barcode,
-            List<String> states,
-            String where,
-            long bytes,
-            long needed,
-            boolean counted,
-            long errors,
-            long verified,
-            String problem) {
-        /** Returns an amount of the cartridge's bytes for the table, where 0 must not stand for unknown. */
-        String amount(long count) {
-            return counted ? Amounts.bytes(count) : "unknown";
-        }
-    }
+    /** One line of a table, with what it adds to the row for JSON. */
+    private record Line(List<String> cells, UnaryOperator<NamedValues> fields) {}
 
     private void cartridges() throws IOException {
         Map<String, String> places = whereByBarcode();
         String elsewhere = library == null || !library.problem().isEmpty() ? "unknown" : "absent";
-        List<Entry> entries = new ArrayList<>();
+        CartridgeRecords records = TapeStores.data(store).cartridges();
         DeadCopies dead = TapeStores.deadCopies(store);
-        for (CartridgeRecord record : TapeStores.data(store).cartridges().all()) {
-            boolean empty = record.isEmpty() && record.state() == CartridgeRecord.State.OPEN;
-            entries.add(new Entry(
-                    record.barcode(),
-                    empty ? List.of("empty") : record.words(),
-                    places.getOrDefault(record.barcode(), elsewhere),
-                    record.bytes(),
-                    dead.neededBytes(record),
-                    !record.is(CartridgeRecord.State.UNSEEN),
-                    record.errors(),
-                    record.verifiedSeconds(),
-                    record.problem()));
+        List<CartridgeRecord> all = new ArrayList<>(records.all());
+        Set<String> damaged = records.damaged();
+        damaged.forEach(barcode -> all.add(CartridgeRecord.inPlaceOfDamaged(barcode)));
+        List<Line> lines = new ArrayList<>();
+        for (CartridgeRecord record : all) {
+            String where = Objects.requireNonNullElse(places.remove(record.barcode()), elsewhere);
+            boolean counted = !record.is(CartridgeRecord.State.UNSEEN) && !damaged.contains(record.barcode());
+            lines.add(cartridge(record, where, dead.neededBytes(record), counted));
         }
-        for (String barcode : TapeStores.data(store).cartridges().damaged()) {
-            entries.add(new Entry(
-                    barcode,
-                    List.of("suspect"),
-                    places.getOrDefault(barcode, elsewhere),
-                    0,
-                    0,
-                    false,
-                    0,
-                    0,
-                    "its record is damaged"));
-        }
-        Iterator<String> lines = table(
-                List.of("cartridge", "state", "where", "written", "needed", "errors", "verified", "problem"),
-                entries.stream()
-                        .map(entry -> List.of(
-                                entry.barcode,
-                                String.join(",", entry.states),
-                                entry.where.replace('_', ' '),
-                                entry.amount(entry.bytes),
-                                entry.amount(entry.needed),
-                                Long.toString(entry.errors),
-                                entry.verified == 0 ? "never" : since(entry.verified) + " ago",
-                                entry.problem)));
-        for (Entry entry : entries) {
-            places.remove(entry.barcode);
-            out.row(NamedValues.shownAs(lines.next())
-                    .text("kind", "cartridge")
-                    .text("barcode", entry.barcode)
-                    .text("state", entry.states.getFirst())
-                    .text("where", entry.where)
-                    .unsigned("bytes", entry.bytes)
-                    .unsigned("needed_bytes", entry.needed)
-                    .unsigned("errors", entry.errors)
-                    .unsigned("verified", entry.verified)
-                    .text("problem", entry.problem)
-                    .texts("states", entry.states));
-        }
+        table("cartridge", List.of("state", "where", "written", "needed", "errors", "verified", "problem"), lines);
         if (!places.isEmpty()) {
             out.decoration("\nthe library also has " + Counted.of(places.size(), "cartridge")
                     + " that this store does not know\n");
         }
+    }
+
+    /** @param counted whether the amounts are known. In the table, 0 must not stand for unknown */
+    private Line cartridge(CartridgeRecord record, String where, long needed, boolean counted) {
+        List<String> states =
+                record.isEmpty() && record.is(CartridgeRecord.State.OPEN) ? List.of("empty") : record.words();
+        long verified = record.verifiedSeconds();
+        return new Line(
+                List.of(
+                        record.barcode(),
+                        String.join(",", states),
+                        where.replace('_', ' '),
+                        counted ? Amounts.bytes(record.bytes()) : "unknown",
+                        counted ? Amounts.bytes(needed) : "unknown",
+                        Long.toString(record.errors()),
+                        verified == 0 ? "never" : since(verified) + " ago",
+                        record.problem()),
+                row -> row.text("barcode", record.barcode())
+                        .text("state", states.getFirst())
+                        .text("where", where)
+                        .unsigned("bytes", record.bytes())
+                        .unsigned("needed_bytes", needed)
+                        .unsigned("errors", record.errors())
+                        .unsigned("verified", verified)
+                        .text("problem", record.problem())
+                        .texts("states", states));
     }
 
     /** Returns where each cartridge is, by barcode. */
@@ -243,27 +213,24 @@ final class StoreRows {
 
     private void jobs() throws IOException {
         List<JobFiles.Job> all = new JobFiles(store.storage()).jobs();
-        List<JobFiles.Job> jobs = IntStream.range(0, all.size())
+        List<Line> lines = IntStream.range(0, all.size())
                 .filter(i -> i >= all.size() - LAST_JOBS || state(all.get(i)).matches("waiting|running"))
-                .mapToObj(all::get)
+                .mapToObj(i -> job(all.get(i)))
                 .toList();
-        Iterator<String> lines = table(
-                List.of("job", "requested", "state", ""),
-                jobs.stream()
-                        .map(job -> List.of(
-                                job.request().text(),
-                                since(job.request().seconds()) + " ago",
-                                state(job),
-                                detail(job))));
-        for (JobFiles.Job job : jobs) {
-            out.row(NamedValues.shownAs(lines.next())
-                    .text("kind", "job")
-                    .text("job", job.request().kind())
-                    .texts("arguments", job.request().arguments())
-                    .unsigned("requested", job.request().seconds())
-                    .text("state", state(job))
-                    .text("detail", detail(job)));
-        }
+        table("job", List.of("requested", "state", ""), lines);
+    }
+
+    private Line job(JobFiles.Job job) {
+        JobRequest request = job.request();
+        JobReport report = job.report();
+        String detail = report == null ? "" : report.isFinal() ? report.failure() : report.progress();
+        return new Line(
+                List.of(request.text(), since(request.seconds()) + " ago", state(job), detail),
+                row -> row.text("job", request.kind())
+                        .texts("arguments", request.arguments())
+                        .unsigned("requested", request.seconds())
+                        .text("state", state(job))
+                        .text("detail", detail));
     }
 
     private String state(JobFiles.Job job) {
@@ -276,20 +243,19 @@ final class StoreRows {
                 : report.state().name().toLowerCase(Locale.ROOT);
     }
 
-    private static String detail(JobFiles.Job job) {
-        JobReport report = job.report();
-        return report == null ? "" : report.isFinal() ? report.failure() : report.progress();
-    }
-
-    /** Shows the heading of a table if it has rows, and returns the formatted lines of the rows. */
-    private Iterator<String> table(List<String> heading, Stream<List<String>> rows) {
-        List<String> lines = Columns.leftAligned(Stream.concat(Stream.of(heading), rows)
-                .map(row -> row.stream().map(ShownText::of).toList())
-                .toList());
-        if (lines.size() > 1) {
-            out.decoration("\n" + lines.getFirst() + "\n");
+    /** Shows a table unless it is empty. The kind of its rows heads the first column. */
+    private void table(String kind, List<String> columns, List<Line> lines) {
+        List<String> heading = Stream.concat(Stream.of(kind), columns.stream()).toList();
+        List<String> texts = Columns.leftAligned(
+                Stream.concat(Stream.of(heading), lines.stream().map(Line::cells))
+                        .map(row -> row.stream().map(ShownText::of).toList())
+                        .toList());
+        out.decoration(lines.isEmpty() ? "" : "\n" + texts.getFirst() + "\n");
+        for (int i = 0; i < lines.size(); i++) {
+            out.row(lines.get(i)
+                    .fields
+                    .apply(NamedValues.shownAs(texts.get(i + 1) + "\n").text("kind", kind)));
         }
-        return lines.stream().skip(1).map(line -> line + "\n").iterator();
     }
 
     private String since(long seconds) {

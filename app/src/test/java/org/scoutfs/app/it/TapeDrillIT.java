@@ -72,7 +72,7 @@ class TapeDrillIT {
             drives.start("--catalog-interval", "1h");
             readOnAnotherHost(cluster.mountPoint(1));
             String copy = Files.createDirectory(dir.resolve("copy")).toString();
-            scoutfs("archive", "restore", "--store", first, "--path", "/tree/large", "--into", copy);
+            scoutfs("archive", "undelete", "--store", first, "/tree/large", "--into", copy);
             assertThat(Path.of(copy, "large")).hasBinaryContent(large());
             // it has the end of the large file, and the latest state of this store
             scoutfs("tape", "export", "--store", first, barcodes.get(1));
@@ -162,7 +162,7 @@ class TapeDrillIT {
 
     private void restoreLargeFile(String one, String other) throws Exception {
         String copy = Files.createTempDirectory(dir, "without-agent").toString();
-        scoutfs("archive", "restore", "--store", one, "--store", other, "--path", "/tree/large", "--into", copy);
+        scoutfs("archive", "undelete", "--store", one, "--store", other, "/tree/large", "--into", copy);
         assertThat(Path.of(copy, "large")).hasBinaryContent(large());
     }
 

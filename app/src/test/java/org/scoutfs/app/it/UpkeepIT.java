@@ -106,7 +106,7 @@ class UpkeepIT {
         passDays(2);
         assertThat(succeed("prune", "--min-age", "0")).contains("removed 0 objects");
         Path back = Files.createDirectory(dir.resolve("back"));
-        succeed("restore", "--at", earlier, "--path", "/removed", "--into", back.toString());
+        succeed("undelete", "--at", earlier, root + "/removed", "--into", back.toString());
         assertThat(back.resolve("removed")).hasContent("removed");
 
         passDays(1);

@@ -38,11 +38,10 @@ public final class CatalogCopier {
     /**
      * Copies the states of other stores that this one lacks, the newest first, and then their notes.
      *
-     * @param expected has the volume's copy of the numbers that this store has dropped; the notes of the stores are
-     *     added to it
+     * @param ofVolume the volume's copy of the numbers that this store has dropped
      * @param problems receives a message for each state of which no store has a sound copy
      */
-    public void catchUp(List<Catalog> from, ExpectedStates expected, Consumer<String> problems) throws IOException {
+    public void catchUp(List<Catalog> from, String ofVolume, Consumer<String> problems) throws IOException {
         known = List.of();
         NavigableSet<CatalogState> lacking = new TreeSet<>();
         for (Catalog other : from) {
@@ -51,7 +50,8 @@ public final class CatalogCopier {
         List<CatalogState> own = to.allStates();
         own.forEach(lacking::remove);
         // Prune notes a state before it deletes it, so notes that are read after the listings explain each gap.
-        expected.except(own).add(storage);
+        ExpectedStates expected =
+                new ExpectedStates().addOfVolume(ofVolume, own).add(storage);
         for (Catalog other : from) {
             expected.add(other.storage());
         }

@@ -71,9 +71,18 @@ public final class ExpectedStates {
         return this;
     }
 
-    /** Takes back the drop of some states. */
-    public ExpectedStates except(Collection<CatalogState> states) {
-        states.forEach(state -> dropped(state.history()).clear(state.number()));
+    /**
+     * Adds the volume's copy of the numbers that prune has dropped in one store. They count only for the states that
+     * this store lacks, since it may have been put back to a time before that prune.
+     *
+     * @param text as {@link #droppedText} has returned it
+     * @param ofStore the states that this store has
+     */
+    public ExpectedStates addOfVolume(String text, Collection<CatalogState> ofStore) {
+        ExpectedStates own = new ExpectedStates().addDropped(text);
+        ofStore.forEach(state -> own.dropped(state.history()).clear(state.number()));
+        own.dropped.forEach((history, numbers) ->
+                dropped.computeIfAbsent(history, _ -> new BitSet()).or(numbers));
         return this;
     }
 

@@ -48,12 +48,12 @@ public record CatalogMark(
     }
 
     /**
-     * Returns the volume's copy of the numbers that prune has dropped in a store. They count only for the states that
-     * this store lacks, since it may have been put back to a time before that prune.
+     * Returns the volume's copy of the numbers that prune has dropped in a store, for
+     * {@link ExpectedStates#addOfVolume}.
      */
-    public static ExpectedStates dropped(Volume volume, ArchiveStore store) throws FsException {
+    public static String dropped(Volume volume, ArchiveStore store) throws FsException {
         try (VolumeFile root = volume.open(Volume.ROOT, Volume.Access.READ)) {
-            return new ExpectedStates().addDropped(Objects.requireNonNullElse(root.record(droppedName(store)), ""));
+            return Objects.requireNonNullElse(root.record(droppedName(store)), "");
         }
     }
 

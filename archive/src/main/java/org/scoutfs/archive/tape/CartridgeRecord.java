@@ -108,6 +108,13 @@ public record CartridgeRecord(
         return new CartridgeRecord(label, label.location(), 0, 0, Set.of(), 0, 0, "", Map.of(), 0);
     }
 
+    /** Returns what is shown of a cartridge whose record is damaged. */
+    public static CartridgeRecord inPlaceOfDamaged(String barcode) {
+        Label label = new Label("unknown", barcode, 0, Label.DEFAULT_BLOCK_BYTES, new WallTime(0, 0));
+        return new CartridgeRecord(
+                label, label.location(), 0, 0, Set.of(State.SUSPECT), 0, 0, "its record is damaged", Map.of(), 0);
+    }
+
     /** Returns the barcodes of the cartridges that are in the given state. A lost cartridge is listed only as lost. */
     public static List<String> barcodes(List<CartridgeRecord> records, State state) {
         return records.stream()

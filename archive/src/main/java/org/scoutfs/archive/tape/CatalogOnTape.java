@@ -22,7 +22,6 @@ import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.StoreHistory;
-import org.scoutfs.archive.tape.CartridgeRecord.State;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.WallTime;
@@ -39,23 +38,6 @@ public final class CatalogOnTape {
     private final ArchiveStore store;
     private final ObjectStorage storage;
     private final Host host;
-
-    /**
-     * The last copy of the catalog that was written to tape.
-     *
-     * @param writtenSeconds the Unix time of writing
-     * @param seq the sequence number of the copied state, whose time is {@code stateSeconds}
-     * @param outdated whether the volume's settings have changed since, or a cartridge was retired
-     */
-    public record Copy(long writtenSeconds, long seq, long stateSeconds, boolean outdated) {
-        /**
-         * Returns whether this is a copy of the given state. Also true for a state that a merge has produced for the
-         * same moment.
-         */
-        public boolean isOf(CatalogState state) {
-            return seq == state.seq() && stateSeconds == state.unixSeconds();
-        }
-    }
 
     /** The catalog cannot be read from the warm place. The writer is unaffected, and can still take files. */
     public static final class SourceException extends IOException {
@@ -76,17 +58,15 @@ public final class CatalogOnTape {
      * Returns the last copy of the catalog on tape, or null if there is none or its cartridge is suspect, lost or
      * erased.
      */
-    public @Nullable Copy last() throws IOException {
+    @Nullable
+    CopyNote last() throws IOException {
         CopyNote note = CopyNote.read(storage, CopyNote.LATEST);
         CartridgeRecord on =
                 note == null ? null : TapeStores.data(store).cartridges().get(note.barcode());
-        return note != null && on != null && note.isOn(on.label()) && on.state().compareTo(State.SUSPECT) < 0
-                ? new Copy(
-                        note.stamp(),
-                        note.seq(),
-                        note.stateSeconds(),
-                        note.settings() != ArchiveSettings.read(store).changedSeconds())
-                : null;
+        if (note == null || on == null || !note.isOn(on.label()) || !on.state().isTrusted()) {
+            return null;
+        }
+        return note.settings() == ArchiveSettings.read(store).changedSeconds() ? note : note.outdated();
     }
 
     /**

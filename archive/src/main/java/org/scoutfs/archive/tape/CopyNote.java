@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.Fields;
 import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
@@ -77,5 +78,15 @@ record CopyNote(
 
     boolean isOn(Label label) {
         return barcode.equals(label.barcode()) && labelling == label.labelling();
+    }
+
+    /** Whether the volume's settings have changed since, or a cartridge was retired. */
+    boolean isOutdated() {
+        return settings == -1;
+    }
+
+    /** Returns whether this is a copy of a state, or of one that a merge has produced for the same moment. */
+    boolean isOf(CatalogState state) {
+        return seq == state.seq() && stateSeconds == state.unixSeconds();
     }
 }

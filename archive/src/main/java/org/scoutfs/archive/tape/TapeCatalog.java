@@ -43,7 +43,7 @@ public final class TapeCatalog implements StateListener {
     private final boolean once;
 
     private volatile @Nullable CatalogState latest;
-    private volatile CatalogOnTape.@Nullable Copy last;
+    private volatile @Nullable CopyNote last;
 
     /**
      * Counts how often files on tape have received records. The next two fields hold the counts that the latest state
@@ -115,7 +115,7 @@ public final class TapeCatalog implements StateListener {
     /** Returns whether the latest state is known to be on tape, or there is no state. Any thread may call it. */
     public boolean isCurrent() {
         CatalogState state = latest;
-        CatalogOnTape.Copy copy = last;
+        CopyNote copy = last;
         return state == null
                 || copy != null
                         && isCopied(state, copy)
@@ -132,7 +132,7 @@ public final class TapeCatalog implements StateListener {
 
     @Override
     public long copiedSeconds() {
-        CatalogOnTape.Copy copy = last;
+        CopyNote copy = last;
         return copy == null ? 0 : copy.stateSeconds();
     }
 
@@ -150,7 +150,7 @@ public final class TapeCatalog implements StateListener {
         if (writers.catalogOutdated().getAndSet(false) || !known || clock.nanoTime() - checkedNanos >= CHECK_NANOS) {
             check();
         }
-        CatalogOnTape.Copy copy = last;
+        CopyNote copy = last;
         if (once && !urgent) {
             return false;
         }
@@ -161,8 +161,8 @@ public final class TapeCatalog implements StateListener {
         return isUrgent() || recorded > recordsOfLast && !writing || clock.nanoTime() - writtenNanos >= waitNanos;
     }
 
-    private boolean isCopied(CatalogState state, CatalogOnTape.Copy copy) {
-        return !copy.outdated() && (copy.isOf(state) || state.equals(served));
+    private boolean isCopied(CatalogState state, CopyNote copy) {
+        return !copy.isOutdated() && (copy.isOf(state) || state.equals(served));
     }
 
     private boolean isRetryDelayed() {
@@ -170,15 +170,15 @@ public final class TapeCatalog implements StateListener {
     }
 
     private void check() throws IOException {
-        CatalogOnTape.Copy copy = copies.last();
+        CopyNote copy = copies.last();
         checkedNanos = clock.nanoTime();
         if (copy != null && !copy.equals(last)) {
-            long ageSeconds = Math.clamp(clock.wallTime().seconds() - copy.writtenSeconds(), 0, Integer.MAX_VALUE);
+            long ageSeconds = Math.clamp(clock.wallTime().seconds() - copy.stamp(), 0, Integer.MAX_VALUE);
             writtenNanos = checkedNanos - TimeUnit.SECONDS.toNanos(ageSeconds);
         }
         if (!known && !once && copy != null) {
             // A command may have written the last copy while no agent ran.
-            log.info(CatalogOnTape.newestLine(store, CatalogOnTape.lastBarcode(store)));
+            log.info(CatalogOnTape.newestLine(store, copy.barcode()));
         }
         last = copy;
         known = true;

@@ -33,8 +33,8 @@ import org.scoutfs.tape.library.Library;
 
 /**
  * The work of an agent's session at the drives of its host. For each store, the loop {@code archive-tape} writes, and
- * {@code archive-jobs} starts the jobs. One loop {@code archive-drives} gives free drives to recalls and further
- * writers. The devices are open only while this agent is responsible for them.
+ * {@code archive-jobs} starts the jobs and further writers. {@code archive-recalls} starts the reading of cartridges. A
+ * store that hangs thus holds up no other. The devices are open only while this agent is responsible for them.
  */
 public final class TapeWork implements Devices {
     private static final long POLL_MS = 1000;
@@ -43,7 +43,7 @@ public final class TapeWork implements Devices {
      * The time between two polls of the stores that other processes serve. It is long, because bucket requests cost
      * money.
      */
-    private static final long OTHERS_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long OTHERS_MS = 30_000;
 
     private final Staging staging;
     private final List<ArchiveStore> stores;
@@ -69,8 +69,6 @@ public final class TapeWork implements Devices {
 
     /** The number of times that the recalls were polled and none was in progress. */
     private final AtomicLong idlePolls = new AtomicLong();
-
-    private long refreshedNanos;
 
     private record Writer(
             ArchiveStore store,
@@ -101,23 +99,28 @@ public final class TapeWork implements Devices {
         refreshOtherStores();
     }
 
+    /** Returns the tape stores that this agent does not write. */
+    private List<ArchiveStore> otherStores() {
+        return stores.stream()
+                .filter(store ->
+                        TapeStores.isTapeStore(store) && (belongsToOtherVolume(store) || !libraries.has(store)))
+                .toList();
+    }
+
     private boolean belongsToOtherVolume(ArchiveStore store) {
         return store.fsid() != staging.volume().fsid();
     }
 
     /** Picks up the changes that other processes have made to the stores that this agent does not write. */
     private void refreshOtherStores() throws IOException {
-        refreshedNanos = host.clock().nanoTime();
-        for (ArchiveStore store :
-                stores.stream().filter(TapeStores::isTapeStore).toList()) {
+
+        for (ArchiveStore store : otherStores()) {
             if (belongsToOtherVolume(store)) {
                 boolean served = store.isLocked();
                 TapeStores.layout(store).readThroughOwner(served);
                 boolean _ = served ? servedByOwner.add(store) : servedByOwner.remove(store);
             }
-            if (belongsToOtherVolume(store) || !libraries.has(store)) {
-                store.layout().dropCaches();
-            }
+            store.layout().dropCaches();
         }
     }
 
@@ -229,34 +232,32 @@ public final class TapeWork implements Devices {
         for (Writer writer : writers) {
             AtomicReference<@Nullable Library> opened = new AtomicReference<>();
             threads.loop("archive-tape", "cannot write to tape, will try again", () -> write(writer, opened));
-            if (!once) {
-                threads.loop("archive-jobs", "cannot poll for tape jobs, will try again", () -> {
-                    writer.jobs.poll();
-                    return pollMs;
-                });
-            }
+            threads.loop("archive-jobs", "cannot start tape jobs, will try again", () -> startJobs(writer));
         }
-        threads.loop("archive-drives", "cannot give work to the tape drives, will try again", this::dispatch);
+        if (hasDrives) {
+            threads.loop("archive-recalls", "cannot stage from tape, will try again", this::recall);
+        }
+        if (!once && !otherStores().isEmpty()) {
+            threads.loop("archive-tape-others", "cannot check which agent serves a tape store", () -> {
+                refreshOtherStores();
+                return OTHERS_MS;
+            });
+        }
     }
 
-    private long dispatch() throws FsException, IOException {
-        if (!once && host.clock().nanoTime() - refreshedNanos >= OTHERS_NANOS) {
-            refreshOtherStores();
-        }
-        if (!hasDrives) {
-            return TimeUnit.NANOSECONDS.toMillis(OTHERS_NANOS);
-        }
-        recall();
-        for (Writer writer : writers) {
+    private long startJobs(Writer writer) throws IOException {
+        try {
             writer.copies.addWriter(
                     work -> threads.start("archive-tape", work::run), () -> threads.isEnding() || !writer.isHeld());
+        } finally {
+            if (!once) {
+                writer.jobs.poll();
+            }
         }
         return pollMs;
     }
 
-    /**
-     * Returns the status lines about the library, or an empty string unless this agent serves the drives of the store.
-     */
+    /** Returns the report about the library, or null unless this agent serves the drives of the store. */
     @Override
     public AgentStatus.@Nullable Drives status(ArchiveStore store) throws IOException {
         Writer writer = writerOf(store);
@@ -306,7 +307,7 @@ public final class TapeWork implements Devices {
         }
     }
 
-    private void recall() throws FsException, IOException {
+    private long recall() throws FsException, IOException {
         boolean busy = false;
         try {
             busy = recalls.poll();
@@ -318,6 +319,7 @@ public final class TapeWork implements Devices {
                     && !libraries.isCartridgeWanted()) {
                 libraries.closeDevices();
             }
+            return pollMs;
         } finally {
             if (!busy) {
                 idlePolls.incrementAndGet();

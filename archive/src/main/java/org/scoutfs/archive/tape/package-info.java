@@ -20,8 +20,9 @@
  * <p>Only the process with the store's lock changes the control data. All of it but the settings can be rebuilt from
  * the cartridges. A file counts as archived when the drive has confirmed it and its index is in the warm place.
  *
- * <p>An agent has the loops {@code archive-tape} and {@code archive-jobs} for each store, and {@code archive-drives}
- * once. They start a thread for each further writer, each job and each cartridge that recalls read.
+ * <p>An agent has the loops {@code archive-tape} and {@code archive-jobs} for each store, and {@code archive-recalls}
+ * once, beside {@code archive-tape-others} for the stores that it does not write. They start a thread for each further
+ * writer, each job and each cartridge that recalls read.
  *
  * <p>A cartridge is erased only if the store has the index of each of its tar files, and each member has a copy that
  * was read back from a sound cartridge or has passed {@link org.scoutfs.archive.upkeep.Gate}. {@code CartridgeGate}

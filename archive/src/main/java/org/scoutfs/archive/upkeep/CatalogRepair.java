@@ -128,7 +128,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         Set<CatalogState> lacking = new TreeSet<>(kept);
         own.forEach(lacking::remove);
         // A prune may have dropped states since the other stores were listed.
-        ExpectedStates notes = CatalogMark.dropped(context.volume(), store);
+        ExpectedStates notes = new ExpectedStates().addOfVolume(CatalogMark.dropped(context.volume(), store), own);
         if (!lacking.isEmpty()) {
             notes.add(store.catalogStorage());
         }

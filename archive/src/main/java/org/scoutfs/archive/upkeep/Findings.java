@@ -212,7 +212,8 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
                             + own.sha256()
                             + ", but the first copy of that version, in "
                             + context.stores().shown(first.store()) + ", has " + first.sha256()
-                            + "; get the file from that store with 'scoutfs archive undelete', and replace it";
+                            + "; get the file from that store with 'scoutfs archive undelete --store STORE --only FILE"
+                            + " --into DIR', and replace it";
                     log.problem(text);
                     if (writes) {
                         DamagedCopies.noteOther(

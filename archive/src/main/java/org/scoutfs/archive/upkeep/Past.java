@@ -112,8 +112,7 @@ public final class Past {
                     .ifPresent(state -> latestOf.put(store, state));
             expected.add(store.catalogStorage());
             if (volume != null) {
-                expected.addDropped(
-                        CatalogMark.dropped(volume, store).except(own.keySet()).droppedText());
+                expected.addOfVolume(CatalogMark.dropped(volume, store), own.keySet());
             }
             store.checkPresent();
         }

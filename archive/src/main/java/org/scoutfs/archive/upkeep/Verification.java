@@ -277,9 +277,12 @@ public final class Verification {
             CatalogState state = Objects.requireNonNull(want.state());
             if (!notes.isDropped(state) && findings.damaged() < DamageNotes.MAX_NOTES) {
                 notes.add(store.catalogStorage());
-                if (CatalogMark.dropped(volume, store).isDropped(state)
-                        && store.catalogStorage().info(state.name()) == null) {
-                    notes.drop(state);
+                String ofVolume = CatalogMark.dropped(volume, store);
+                // The store is listed only if that can change the answer.
+                if (!notes.isDropped(state)
+                        && new ExpectedStates().addDropped(ofVolume).isDropped(state)) {
+                    notes.addOfVolume(
+                            ofVolume, store.catalog(context.stores().host()).allStates());
                 }
             }
             return notes.isDropped(state);

@@ -151,7 +151,7 @@ public final class Witness {
         for (ArchiveStore store : stores) {
             expected.add(store.catalogStorage());
             if (volume != null) {
-                ofVolume.addDropped(CatalogMark.dropped(volume, store).droppedText());
+                ofVolume.addDropped(CatalogMark.dropped(volume, store));
             }
         }
     }

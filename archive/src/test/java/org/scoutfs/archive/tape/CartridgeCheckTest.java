@@ -112,7 +112,7 @@ class CartridgeCheckTest {
 
             site.cartridges.get("A0").corrupt(block, 0);
             assertThat(jobs.job("lose", "A0")).endsWith("ok");
-            assertThat(jobs.job("verify", "A0")).contains("--undo").endsWith("failed");
+            assertThat(jobs.job("verify", "A0")).contains("--state found").endsWith("failed");
             assertThat(jobs.job("undo-lose", "A0")).endsWith("ok");
             assertThat(jobs.record("A0").state()).isEqualTo(State.SUSPECT);
             assertThat(jobs.job("verify", "A0")).endsWith("ok");

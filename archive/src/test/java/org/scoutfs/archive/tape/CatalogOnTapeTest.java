@@ -48,7 +48,7 @@ class CatalogOnTapeTest {
     private static boolean isLatestOnTape(TapeFixture site) throws IOException {
         for (ArchiveStore store : site.stores()) {
             CatalogState latest = new Catalog(store.storage()).latest();
-            CatalogOnTape.Copy copy = new CatalogOnTape(store, site.host).last();
+            CopyNote copy = new CatalogOnTape(store, site.host).last();
             if (latest == null || copy == null || !copy.isOf(latest)) {
                 return false;
             }

@@ -23,7 +23,7 @@ import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.tape.cartridge.Limits;
 import org.scoutfs.tape.sim.Timing;
 
-/** Reading a file of the catalog from tape, as {@code undelete} and {@code restore --path} do. */
+/** Reading a file of the catalog from tape, as {@code undelete} and {@code rollback} do. */
 class FetchTest {
     @TempDir
     private Path directory;

@@ -92,8 +92,8 @@ class UnreadCartridgeTest {
             assertThat(jobs.store().damage().inos()).containsExactly(file);
 
             site.library.insert(site.cartridges.get(barcode));
-            assertThat(fails("label", "--force", barcode)).contains("lose --undo");
-            assertThat(succeeds("rebuild", "--all")).contains(barcode + " was not read", "lose --undo");
+            assertThat(fails("label", "--force", barcode)).contains("--state found");
+            assertThat(succeeds("rebuild", "--all")).contains(barcode + " was not read", "--state found");
             assertThat(succeeds(CartridgeUse.FIND, barcode)).contains("verify --cartridge");
             fails("repack", barcode);
             succeeds("verify", barcode);

@@ -29,7 +29,6 @@ import org.scoutfs.archive.TestUpkeep;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogKeeper;
-import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.copy.Archiver;
 import org.scoutfs.archive.copy.CopyOptions;
@@ -221,7 +220,7 @@ final class FixityFixture implements AutoCloseable {
                 CatalogKeeper keeper = TestCatalogs.keeper(catalog, mark.history(), mark.state(), changes, clock)) {
             mark.published(volume, packed.id(), Objects.requireNonNull(TestCatalogs.update(keeper), "no new state"));
         }
-        new CatalogCopier(plain.catalog(host)).catchUp(List.of(catalog), new ExpectedStates(), _ -> {});
+        new CatalogCopier(plain.catalog(host)).catchUp(List.of(catalog), "", _ -> {});
     }
 
     /**

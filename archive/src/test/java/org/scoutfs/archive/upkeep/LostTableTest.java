@@ -104,7 +104,7 @@ class LostTableTest {
         Files.write(object, bytes);
     }
 
-    /** Reads a file of a state, as {@code restore --path} does. */
+    /** Reads a file of a state, as {@code undelete} does. */
     private void assertRestored(CatalogState state, long store, long ino, int size) throws Exception {
         StoreSet stores = f.context().stores();
         ContentsChoice.Choice chosen = RestorePlan.ofVolume(

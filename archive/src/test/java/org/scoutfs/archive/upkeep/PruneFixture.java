@@ -22,7 +22,6 @@ import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.CatalogUpdate;
-import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.TestCatalogs;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveSettings;
@@ -95,7 +94,7 @@ final class PruneFixture {
     }
 
     void copyStates(WatchedStorage to) throws IOException {
-        new CatalogCopier(new Catalog(to)).catchUp(List.of(catalog), new ExpectedStates(), _ -> {});
+        new CatalogCopier(new Catalog(to)).catchUp(List.of(catalog), "", _ -> {});
         pass(1);
     }
 

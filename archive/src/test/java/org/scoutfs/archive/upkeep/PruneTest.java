@@ -26,7 +26,6 @@ import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
-import org.scoutfs.archive.catalog.ExpectedStates;
 import org.scoutfs.archive.catalog.Segment;
 import org.scoutfs.archive.copy.Copier;
 import org.scoutfs.archive.hosts.ArchiveContext;
@@ -520,7 +519,7 @@ class PruneTest {
         new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
         assertThat(f.path(copy.object())).exists();
 
-        new CatalogCopier(f.catalog).catchUp(List.of(new Catalog(ahead)), new ExpectedStates(), _ -> {});
+        new CatalogCopier(f.catalog).catchUp(List.of(new Catalog(ahead)), "", _ -> {});
         f.pass(2 * DAY);
         new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(f.stores);
         assertThat(f.path(copy.object())).doesNotExist();

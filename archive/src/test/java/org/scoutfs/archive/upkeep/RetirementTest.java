@@ -83,7 +83,7 @@ class RetirementTest {
         return ArchiveSettings.read(v.volume).store(store).state();
     }
 
-    /** Reads a file as it was at some time, as {@code restore --path} does. */
+    /** Reads a file as it was at some time, as {@code undelete} does. */
     private byte[] past(long seconds, long ino) throws Exception {
         StoreSet stores = f.context().stores();
         return Catalogs.of(stores, _ -> {}).use(seconds, (catalog, state) -> {

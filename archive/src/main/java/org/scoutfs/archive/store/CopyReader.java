@@ -28,7 +28,7 @@ import org.scoutfs.error.Reason;
  * <p>A file of one part is read when the reader is made, and no later call fails or asks a store. In a larger file, a
  * part that cannot be read throws what {@link Read.Failed} describes.
  */
-public final class CopyReader implements PartSource, Read {
+public final class CopyReader implements Read {
     private static final long NO_PART = -1;
 
     private final StoreSet stores;
@@ -138,17 +138,20 @@ public final class CopyReader implements PartSource, Read {
         return version;
     }
 
-    @Override
+    /** Returns the size of the contents in bytes. */
     public long size() {
         return table.size();
     }
 
-    @Override
+    /** Returns the number of parts, which is one more than the number of the last part. */
     public long endPart() {
         return table.endPart();
     }
 
-    @Override
+    /**
+     * Returns the first part at or after {@code part} that is not a hole, or {@link #endPart} if there is none. Parts
+     * are counted from 0.
+     */
     public long nextStored(long part) {
         return table.nextStored(part);
     }
@@ -198,12 +201,20 @@ public final class CopyReader implements PartSource, Read {
         return hasFailed;
     }
 
-    @Override
+    /**
+     * Announces that the caller will read the stored parts in order, up to but not including {@code endPart}, so that
+     * they can be fetched ahead. The announcement is valid until the next one.
+     */
     public void expect(long endPart) {
         expectedEnd = endPart;
     }
 
-    @Override
+    /**
+     * Reads a part into the beginning of a buffer.
+     *
+     * @return what was read, a slice of the buffer
+     * @throws DamagedObjectException if it is not what was archived
+     */
     public MemorySegment readPart(long part, MemorySegment to) throws IOException {
         if (whole() != null) {
             return table.readPart(part, to);

@@ -125,7 +125,7 @@ public final class ObjectWriter implements AutoCloseable {
      *
      * @return false if {@code stop} ended the copy early
      */
-    public boolean addAll(PartSource source, BooleanSupplier stop) throws IOException {
+    public boolean addAll(CopyReader source, BooleanSupplier stop) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment buffer = arena.allocate(Math.min(ArchiveStore.PART_BYTES, source.size()));
             source.expect(source.endPart());

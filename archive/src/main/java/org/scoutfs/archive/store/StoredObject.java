@@ -12,7 +12,7 @@ import org.scoutfs.archive.backend.StoreLink;
  * An open object whose table of checksums has been verified. Each failure of its bytes passes
  * {@link ArchiveStore#classify}. Not thread-safe.
  */
-public final class StoredObject implements PartSource, AutoCloseable {
+public final class StoredObject implements AutoCloseable {
     private final ArchiveStore store;
     private final ObjectBytes bytes;
     private final ObjectTable table;
@@ -95,22 +95,20 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return bytes.where();
     }
 
-    @Override
     public long size() {
         return table.size();
     }
 
-    @Override
     public long endPart() {
         return table.endPart();
     }
 
-    @Override
+    /** See {@link CopyReader#nextStored}. */
     public long nextStored(long part) {
         return table.nextStored(part);
     }
 
-    @Override
+    /** See {@link CopyReader#expect}. */
     public void expect(long endPart) {
         expectedEnd = Math.min(endPart, table.endPart());
     }
@@ -143,7 +141,12 @@ public final class StoredObject implements PartSource, AutoCloseable {
         return ahead != null && ahead.has(part);
     }
 
-    @Override
+    /**
+     * Reads a part into the beginning of a buffer.
+     *
+     * @return what was read, a slice of the buffer
+     * @throws DamagedObjectException if it is not what was archived
+     */
     public MemorySegment readPart(long part, MemorySegment buffer) throws IOException {
         return into(buffer, borrowPart(part, buffer));
     }

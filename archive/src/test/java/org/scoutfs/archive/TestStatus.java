@@ -28,7 +28,7 @@ public final class TestStatus {
             Trouble... troubles) {
         return new AgentStatus(
                 seconds,
-                new AgentStatus.Process("host", 1),
+                new AgentStatus.Origin("host", 1),
                 archives,
                 once,
                 AgentStatus.Rates.NONE,

@@ -325,8 +325,8 @@ public record StoreFacts(
 
     private static Row agent(AgentStatus agent) {
         return to -> {
-            to.text("host", agent.process().host());
-            to.unsigned("pid", agent.process().pid());
+            to.text("host", agent.origin().host());
+            to.unsigned("pid", agent.origin().pid());
             to.unsigned("time", agent.seconds());
             to.flag("archives", agent.archives());
             to.unsigned("sent_bytes_per_second", agent.rates().sent());

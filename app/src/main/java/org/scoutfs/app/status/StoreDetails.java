@@ -88,8 +88,8 @@ record StoreDetails(
     private static String traffic(AgentStatus agent) {
         return "agent on %s (%d) at %s: %ssends %s/s, receives %s/s"
                 .formatted(
-                        agent.process().host(),
-                        agent.process().pid(),
+                        agent.origin().host(),
+                        agent.origin().pid(),
                         LocalTimes.text(agent.seconds()),
                         agent.archives() ? "archives, " : "",
                         Amounts.bytes(agent.rates().sent()),

@@ -113,7 +113,7 @@ final class StoreReport {
             }
             AgentStatus status = new AgentStatus(
                     0,
-                    new AgentStatus.Process(volume.hostName(), volume.pid()),
+                    new AgentStatus.Origin(volume.hostName(), volume.pid()),
                     archives,
                     options.once(),
                     AgentStatus.Rates.NONE,

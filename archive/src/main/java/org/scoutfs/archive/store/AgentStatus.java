@@ -20,7 +20,7 @@ import org.scoutfs.archive.ArchiveTrouble;
  */
 public record AgentStatus(
         long seconds,
-        Process process,
+        Origin origin,
         boolean archives,
         boolean once,
         Rates rates,
@@ -36,7 +36,7 @@ public record AgentStatus(
     public static final long FRESH_SECONDS = 600;
 
     public AgentStatus {
-        requireNonNull(process);
+        requireNonNull(origin);
         requireNonNull(rates);
         requireNonNull(cold);
         requireNonNull(duties);
@@ -46,7 +46,7 @@ public record AgentStatus(
     }
 
     /** Where an agent runs. */
-    public record Process(String host, long pid) {}
+    public record Origin(String host, long pid) {}
 
     /**
      * The rates of the last minute, in bytes per second.
@@ -134,7 +134,6 @@ public record AgentStatus(
     }
 
     public AgentStatus with(long newSeconds, Rates newRates) {
-        return new AgentStatus(
-                newSeconds, process, archives, once, newRates, cold, duties, counts, troubles, coldFiles);
+        return new AgentStatus(newSeconds, origin, archives, once, newRates, cold, duties, counts, troubles, coldFiles);
     }
 }

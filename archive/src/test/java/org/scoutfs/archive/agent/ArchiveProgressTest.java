@@ -146,7 +146,7 @@ class ArchiveProgressTest {
         String odd = NameText.decode(new byte[] {'"', '\n', (byte) 0xff});
         AgentStatus report = new AgentStatus(
                 1,
-                new AgentStatus.Process("host", 2),
+                new AgentStatus.Origin("host", 2),
                 true,
                 true,
                 new AgentStatus.Rates(3, 4, 5, 6),

@@ -56,6 +56,9 @@ final class SetCommand extends JobCommand {
 
     @Override
     public Integer call() throws FsException, IOException, InterruptedException {
+        if (Stream.of(drain, undrain).anyMatch(serial -> serial != null && serial.isBlank())) {
+            throw mistake((drain != null ? "--drain" : "--undrain") + " needs the serial number of a drive");
+        }
         if (Stream.of(state, drain, undrain).filter(Objects::nonNull).count() != 1
                 || barcodes.isEmpty() != (state == null)) {
             throw mistake("give either --state and barcodes, --drain or --undrain");

@@ -174,7 +174,7 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
                 .orElse("--all");
         return new Shortage(
                 "all copies are on tape, and none was read back yet; a running agent reads them back before it"
-                        + " releases files, and 'scoutfs tape verify " + barcodes + "' does it now",
+                        + " releases files, and 'scoutfs archive verify --cartridge " + barcodes + "' does it now",
                 unread);
     }
 

@@ -164,7 +164,7 @@ final class OtherCopies implements MemberCopier.Source, AutoCloseable {
                     source.dataVersion(),
                     source.sizeBytes(),
                     new Timespec(source.mtime().seconds(), source.mtime().nanos()));
-            elsewhere = staging.sources().openElsewhere(ino, open, contents, store);
+            elsewhere = staging.openElsewhere(ino, open, contents, store);
         }
         return elsewhere;
     }

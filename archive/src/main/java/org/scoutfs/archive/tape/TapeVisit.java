@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.space.RecallResult;
-import org.scoutfs.archive.space.Recaller;
-import org.scoutfs.archive.space.Recaller.Piece;
-import org.scoutfs.archive.space.RequestMarks;
+import org.scoutfs.archive.space.StageJob;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Copy;
@@ -57,7 +55,6 @@ final class TapeVisit implements TapeReader, CopyAccess {
     private final Tape tape;
     private final boolean notesDamage;
     private final Staging staging;
-    private final Recaller stage;
     private final Deque<Stop> stops;
     private final List<Entry> ended = new ArrayList<>();
     private final Map<Long, FailureMark> failures = new LinkedHashMap<>();
@@ -79,7 +76,6 @@ final class TapeVisit implements TapeReader, CopyAccess {
         this.tape = tape;
         this.notesDamage = marks;
         this.staging = new Staging(recalls.staging, this);
-        this.stage = new Recaller(staging);
         this.stops = new ArrayDeque<>(stops);
     }
 
@@ -180,7 +176,8 @@ final class TapeVisit implements TapeReader, CopyAccess {
                 .filter(entry -> entry.file.simple() && requested.contains(entry.file.ino()))
                 .forEach(entry -> small.put(entry.file.ino(), entry));
         batch = small;
-        return stage.stageBatch(small.values().stream().map(entry -> entry.file).toList());
+        return staging.stageBatch(
+                small.values().stream().map(entry -> entry.file).toList());
     }
 
     /**
@@ -192,9 +189,9 @@ final class TapeVisit implements TapeReader, CopyAccess {
     private boolean stage(Stop stop, Mount mount, @Nullable RecallResult ofBatch) throws IOException, FsException {
         Entry entry = stop.entry();
         current = entry;
-        Piece piece = stage.wholeFilePiece(entry.file);
-        RecallResult result = ofBatch == null ? stage.stageSlice(piece) : ofBatch;
-        for (; result == null; result = stage.stageSlice(piece)) {
+        StageJob job = new StageJob(staging, entry.file);
+        RecallResult result = ofBatch == null ? job.stageSlice() : ofBatch;
+        for (; result == null; result = job.stageSlice()) {
             if (givesWay(mount)) {
                 return false;
             }
@@ -207,7 +204,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         switch (result) {
             case RecallResult.Staged _, RecallResult.Changed _ -> ended.add(entry);
             case RecallResult.Failed failed -> {
-                stage.reportFailed(entry.file.ino(), failed);
+                staging.reportFailed(entry.file.ino(), failed);
                 failures.put(entry.file.ino(), failed.mark());
                 ended.add(entry);
             }
@@ -263,7 +260,7 @@ final class TapeVisit implements TapeReader, CopyAccess {
         endedNanos = staging.clock().nanoTime();
         try {
             List<Long> inos = ended.stream().map(entry -> entry.file.ino()).toList();
-            new RequestMarks(staging.volume(), staging.indexes()).end(inos, failures);
+            Set<Long> _ = staging.endRequests(inos, failures);
             recalls.failed.addAndGet(failures.size());
         } finally {
             ended.forEach(order::remove);

@@ -31,7 +31,8 @@ class UnreadCopiesTest {
 
             assertThat(f.tryReleaseAsItIs(ino)).isEqualTo(Outcome.NOT_READ_BACK);
             assertThat(f.lines.toString())
-                    .contains("'scoutfs tape verify " + f.origin(ino, 0).barcode() + "'");
+                    .contains("'scoutfs archive verify --cartridge "
+                            + f.origin(ino, 0).barcode() + "'");
         });
     }
 

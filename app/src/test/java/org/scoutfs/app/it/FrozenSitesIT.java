@@ -303,7 +303,7 @@ class FrozenSitesIT {
             requireContinuedCatalog();
             for (String file : deleted) {
                 // Each former store has a history of its own.
-                assertThat(archive("log", "/" + file)
+                assertThat(archive("log", top() + "/" + file)
                                 .lines()
                                 .filter(line -> line.matches("\\d{4}-.*"))
                                 .map(line -> line.substring(0, 19))
@@ -401,7 +401,8 @@ class FrozenSitesIT {
     private void undelete(String file) throws Exception {
         String path = top() + "/" + file;
         Path into = Files.createTempDirectory(dir, "undeleted");
-        assertThat(InProcess.run("archive", "deleted", top().toString()).out()).contains(file + "\n");
+        assertThat(InProcess.run("archive", "ls", "--deleted", top().toString()).out())
+                .contains(file + "\n");
         assertThat(InProcess.run("archive", "log", path).exitCode()).isZero();
         InProcess.Result result = InProcess.run("archive", "undelete", "--into=" + into, path);
         assertThat(result.exitCode()).as(result.err()).isZero();
@@ -478,15 +479,7 @@ class FrozenSitesIT {
         Path into = Files.createDirectories(
                 Path.of(tree + "/" + (kept.path.getParent() == null ? "" : kept.path.getParent())));
         return new String[] {
-            "archive",
-            "restore",
-            "-p",
-            at("mnt"),
-            "-s",
-            kept.store,
-            "--at=@" + time,
-            "--path=" + kept.path,
-            "--into=" + into
+            "archive", "undelete", "-s", kept.store, "--at=@" + time, at("mnt") + "/" + kept.path, "--into=" + into
         };
     }
 

@@ -70,7 +70,7 @@ class RecallIT {
             }
             assertThat(agent.status())
                     .containsPattern("waiting +root, cat \\(" + reader.pid() + "\\), .*, /f29\n")
-                    .contains("requests   " + USER + ", 20 files\n");
+                    .contains("requests  " + USER + ", 20 files\n");
             assertThat(Programs.scoutfs("top", "--once", mount.toString()))
                     .containsPattern("(?m)^archive .* cat +root$")
                     .containsPattern("(?m)^" + USER + " +20$");

@@ -169,7 +169,7 @@ public final class FileResults {
     /** Opens the present contents of a released file in another store. */
     public CopyReader openElsewhere(long ino, VolumeFile file, VolumeFile.State state) throws FsException, IOException {
         OfflineContents contents = new OfflineContents(state.version(), state.size(), state.mtime());
-        CopyReader source = staging.sources().openElsewhere(ino, file, contents, store);
+        CopyReader source = staging.openElsewhere(ino, file, contents, store);
         if (!isOf(source, state)) {
             source.close();
             throw new IOException("none of the reachable stores has a copy of its present contents");

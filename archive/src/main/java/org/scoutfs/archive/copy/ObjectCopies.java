@@ -81,7 +81,7 @@ final class ObjectCopies {
         staging.files().facts(List.copyOf(states.keySet()), (_, _) -> {}).stream()
                 .map(staging::offline)
                 .filter(OfflineFile::simple)
-                .forEach(file -> items.put(file.ino(), staging.sources().item(file)));
+                .forEach(file -> items.put(file.ino(), staging.item(file)));
         try (BatchReader<Long, Read> reader = BatchReader.of(staging.stores(), CopyAccess.BACKGROUND, items)) {
             for (long ino : items.keySet()) {
                 try (Read read = reader.take(ino)) {

@@ -2,7 +2,6 @@ package org.scoutfs.archive.space;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import org.scoutfs.archive.rules.FileReview;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
-import org.scoutfs.archive.volume.VolumeIndexes;
 import org.scoutfs.bulk.AttributeChange;
 import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.error.FsException;
@@ -19,54 +17,31 @@ import org.scoutfs.format.FailureMark;
 import org.scoutfs.format.IndexMark;
 
 /** Ends the stage requests for files, of all users who have asked for them. */
-public record RequestMarks(Volume volume, VolumeIndexes indexes) {
+record RequestMarks(Staging staging) {
     /**
      * Ends the requests for those of the given files that are online or have failed. A failed file gets its failure
-     * mark first.
+     * mark first, and an online file gets its marks in the same call to the mount.
      *
      * @return the files whose requests remain
      */
-    public Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
-        return end(inos, failures, (unreadable, _) -> indexes.facts(List.copyOf(inos), false, unreadable));
-    }
-
-    /** Also sets the marks of online files, in the same call to the mount. A file counts as remaining if that fails. */
-    Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, Staging staging) throws FsException {
-        return end(inos, failures, (unreadable, marks) -> {
-            List<RuledFile> files =
-                    staging.files().book().find(List.copyOf(inos), unreadable).inodes();
-            long now = staging.context().nowSeconds();
-            for (RuledFile file : files) {
-                if (file.facts().stat().isRegular() && !OfflineFile.isOffline(file.facts())) {
-                    marks.put(
-                            file.ino(),
-                            FileReview.afterStage(file, staging.stores().all(), now));
-                }
-            }
-            return files.stream().map(RuledFile::facts).toList();
-        });
-    }
-
-    @FunctionalInterface
-    private interface FactsReader {
-        /** @param marks receives the changes to make along with the end of each file's request */
-        List<FileFacts> read(VolumeIndexes.Failed unreadable, Map<Long, List<AttributeChange>> marks)
-                throws FsException;
-    }
-
-    private Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures, FactsReader facts)
-            throws FsException {
+    Set<Long> end(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
         Set<Long> stay = new HashSet<>();
         if (inos.isEmpty()) {
             return stay;
         }
         // Sync first: a crash of the mount's daemon can leave staged contents offline again, without an error.
-        volume.sync();
+        staging.volume.sync();
         List<AttributeChange> failed = new ArrayList<>();
         List<AttributeChange> changes = new ArrayList<>();
-        Map<Long, List<AttributeChange>> otherMarks = new HashMap<>();
-        for (FileFacts file : facts.read((ino, _) -> stay.add(ino), otherMarks)) {
-            changes.addAll(otherMarks.getOrDefault(file.ino(), List.of()));
+        long now = staging.context().nowSeconds();
+        for (RuledFile ruled : staging.files()
+                .book()
+                .find(List.copyOf(inos), (ino, _) -> stay.add(ino))
+                .inodes()) {
+            FileFacts file = ruled.facts();
+            if (file.stat().isRegular() && !OfflineFile.isOffline(file)) {
+                changes.addAll(FileReview.afterStage(ruled, staging.stores.all(), now));
+            }
             List<IndexMark> marks = file.marks(IndexMark.Kind.STAGE);
             FailureMark failure = failures.get(file.ino());
             long awaited = LoadRequests.awaitedByte(file.attribute(LoadRequests.AWAITED_BYTE));
@@ -87,9 +62,9 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
                 changes.add(AttributeChange.remove(file.ino(), LoadRequests.AWAITED_BYTE));
             }
         }
-        indexes.change(failed, (ino, _) -> stay.add(ino));
+        staging.indexes.change(failed, (ino, _) -> stay.add(ino));
         changes.removeIf(change -> stay.contains(change.ino()));
-        indexes.change(changes, (ino, _) -> stay.add(ino));
+        staging.indexes.change(changes, (ino, _) -> stay.add(ino));
         return stay;
     }
 
@@ -98,7 +73,7 @@ public record RequestMarks(Volume volume, VolumeIndexes indexes) {
         if (!OfflineFile.isOffline(facts)) {
             return false;
         }
-        try (VolumeFile file = volume.open(facts.ino(), Volume.Access.READ)) {
+        try (VolumeFile file = staging.volume.open(facts.ino(), Volume.Access.READ)) {
             return !file.offline(from, to).isEmpty();
         } catch (FsException e) {
             return true;

@@ -163,10 +163,6 @@ public final class Staging {
         return onlineReads;
     }
 
-    public Staging sources() {
-        return this;
-    }
-
     public BatchReader.Item item(OfflineFile file) {
         return file.item(volume);
     }
@@ -193,7 +189,7 @@ public final class Staging {
 
     /** Ends the stage requests of files, as {@link RequestMarks#end} describes. */
     public Set<Long> endRequests(Collection<Long> inos, Map<Long, FailureMark> failures) throws FsException {
-        return new RequestMarks(volume, indexes).end(inos, failures, this);
+        return new RequestMarks(this).end(inos, failures);
     }
 
     /** Stages small files together, as {@link SmallStaging#stage} describes. */

@@ -121,22 +121,25 @@ public final class StoreOpener {
         List<CompletableFuture<ArchiveStore>> calls = all.stream()
                 .map(store -> StoreHealth.run(() -> open(places, store.place, store.id, settings), thread))
                 .toList();
-        List<CompletableFuture<ArchiveStore>> late = new ArrayList<>(calls);
+        List<CompletableFuture<ArchiveStore>> running = new ArrayList<>(calls);
         long start = host.clock().nanoTime();
         long limit = opened.isEmpty() ? StoreSet.TIMEOUT_NANOS : timeoutNanos;
-        while (!late.isEmpty()
+        while (!running.isEmpty()
                 && StoreHealth.awaitAny(
-                        host.clock(), late, start + limit - host.clock().nanoTime())) {
-            late.removeIf(CompletableFuture::isDone);
+                        host.clock(), running, start + limit - host.clock().nanoTime())) {
+            running.removeIf(CompletableFuture::isDone);
             if (calls.stream().anyMatch(call -> call.state() == Future.State.SUCCESS)) {
                 limit = Math.min(limit, host.clock().nanoTime() - start + timeoutNanos);
             }
         }
-        for (CompletableFuture<ArchiveStore> call : late) {
-            CompletableFuture<Void> _ = call.thenAccept(ArchiveStore::close);
+        List<Boolean> inTime = calls.stream().map(CompletableFuture::isDone).toList();
+        for (int i = 0; i < all.size(); i++) {
+            if (!inTime.get(i)) {
+                CompletableFuture<Void> _ = calls.get(i).thenAccept(ArchiveStore::close);
+            }
         }
         for (int i = 0; i < all.size(); i++) {
-            add(all.get(i), late.contains(calls.get(i)) ? null : calls.get(i));
+            add(all.get(i), inTime.get(i) ? calls.get(i) : null);
         }
     }
 

@@ -13,14 +13,20 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * The structure of the modules common, archive, tape and app: a package imports only from lower floors of
- * {@link #FLOORS}.
+ * {@link #FLOORS}, and those of the archive keep their {@link #BUDGETS}.
  */
 class AppFloorsTest {
     private static final String ROOT = "org.scoutfs.";
@@ -57,6 +63,26 @@ class AppFloorsTest {
             "app",
             "archive.migrate");
 
+    /** The most lines of code that a package of the archive may have. To make room, delete something. */
+    private static final Map<String, Integer> BUDGETS = Map.ofEntries(
+            Map.entry("", 700),
+            Map.entry("backend", 2200),
+            Map.entry("backend/s3", 2800),
+            Map.entry("volume", 1700),
+            Map.entry("catalog", 3300),
+            Map.entry("store", 7200),
+            Map.entry("hosts", 1700),
+            Map.entry("rules", 2200),
+            Map.entry("space", 4500),
+            Map.entry("copy", 2300),
+            Map.entry("past", 3100),
+            Map.entry("upkeep", 5000),
+            Map.entry("agent", 5000),
+            Map.entry("tape", 9200),
+            Map.entry("migrate", 600));
+
+    private static final Pattern CODE = Pattern.compile("\\s*+(?!$|/?\\*|//|import |package )");
+
     private static final Map<String, Integer> FLOOR_OF = floorOf();
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
@@ -66,6 +92,23 @@ class AppFloorsTest {
     @Test
     void packagesImportOnlyFromFloorsBelow() {
         classes().should(standOnTheirFloor()).check(CLASSES);
+    }
+
+    @Test
+    void eachPackageOfTheArchiveKeepsItsBudget() throws IOException {
+        Path top = Path.of("../archive/src/main/java/org/scoutfs/archive");
+        Map<String, Long> lines = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(top)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                long code = Files.readAllLines(file).stream()
+                        .filter(line -> CODE.matcher(line).lookingAt())
+                        .count();
+                lines.merge(top.relativize(file.getParent()).toString(), code, Long::sum);
+            }
+        }
+        assertThat(lines).containsOnlyKeys(BUDGETS.keySet());
+        lines.forEach((name, count) ->
+                assertThat(count).as("the lines of archive/%s", name).isLessThanOrEqualTo((long) BUDGETS.get(name)));
     }
 
     @Test

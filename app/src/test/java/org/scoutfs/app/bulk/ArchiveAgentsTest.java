@@ -18,7 +18,7 @@ class ArchiveAgentsTest {
     @Test
     void onlyArchiveRunIsAnAgent() {
         assertThat(ArchiveAgents.isAgent(command("archive run --store s"))).isTrue();
-        for (String other : List.of("archive status --store run", "archive", "copy archive run", "mount -f a b")) {
+        for (String other : List.of("archive verify --store run", "archive", "copy archive run", "mount -f a b")) {
             assertThat(ArchiveAgents.isAgent(command(other))).as(other).isFalse();
         }
         assertThat(ArchiveAgents.isAgent(List.of("sh", "-c", "scoutfs archive run")))

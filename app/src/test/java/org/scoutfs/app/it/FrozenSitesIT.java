@@ -121,9 +121,10 @@ class FrozenSitesIT {
         environment.put("SCOUTFS_TAPE_FOLDER", at("library"));
         scoutfs("tape", "simulate", at("library"), "--cartridges", "1");
         insert("T1");
-        scoutfs("tape", "attach", "--store", at("one"));
+        attach("one", "library");
         readWhole("tape-only/1");
-        assertThat(scoutfs("tape", "verify", "--store", at("one"), "T1")).contains("all is sound");
+        assertThat(scoutfs("archive", "verify", "--store", at("one"), "--cartridge", "T1"))
+                .contains("all is sound");
         restoreFromCartridges("second", "--last", "T1");
     }
 
@@ -554,7 +555,7 @@ class FrozenSitesIT {
     /** A tape store names the host that has its library. */
     private void attach(String store, String library) throws Exception {
         environment.put("SCOUTFS_TAPE_FOLDER", at(library));
-        scoutfs("tape", "attach", "--store", at(store));
+        scoutfs("archive", "store", "set", at(store), "--tape");
     }
 
     /** Puts bare tape files into the library, which also wants the lengths of the blocks, with 0 for each filemark. */

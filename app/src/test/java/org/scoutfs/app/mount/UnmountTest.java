@@ -14,8 +14,8 @@ class UnmountTest {
 
         assertThat(Unmount.advice(7, agent, ""))
                 .isEqualTo("Process 7 is the archive agent of this mount. To end it: kill 7");
-        assertThat(Unmount.advice(7, agent, "scoutfs-archive@mnt.service"))
-                .endsWith("To end it: systemctl stop 'scoutfs-archive@mnt.service'");
+        assertThat(Unmount.advice(7, agent, "scoutfs@mnt.service"))
+                .endsWith("To end it: systemctl stop 'scoutfs@mnt.service'");
         assertThat(Unmount.advice(7, List.of("vi", "archive"), "")).isEmpty();
     }
 }

@@ -35,7 +35,7 @@ public final class TapeException extends IOException {
         TRANSPORT("the device did not answer; check its power and cables, and the kernel's log"),
         BUSY("the device stays busy; stop any other program that uses it, on any host"),
         RESERVED("another host or port has reserved the drive. A library serves one volume: partition it for a second"
-                + " one. If that host is dead, run 'scoutfs tape attach' here"),
+                + " one. If that host is dead, run 'scoutfs archive store set NAME --tape' here"),
         /** The device does not support this command or one of its options, and did nothing. */
         REFUSED("the device does not support this"),
         SOURCE_EMPTY("there is no cartridge at the source of the move; take inventory again"),

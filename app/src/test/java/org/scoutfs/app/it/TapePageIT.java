@@ -77,7 +77,7 @@ class TapePageIT {
                 await().atMost(2, TimeUnit.MINUTES)
                         .untilAsserted(() -> assertThat(status()).doesNotContain("no agent reports"));
                 String lost = "a cartridge is lost, and not repacked yet: A00002L9";
-                Programs.scoutfs("tape", "lose", "-p", mount, "A00002L9");
+                Programs.scoutfs("tape", "set", "-p", mount, "--state", "lost", "A00002L9");
                 assertThat(status()).as("as soon as the command has ended").contains(lost);
                 agent.stop();
                 assertThat(InProcess.run("status", mount).out())

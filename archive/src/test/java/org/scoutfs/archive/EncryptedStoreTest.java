@@ -27,6 +27,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Checked;
 import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.NewStore;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
@@ -69,7 +70,7 @@ class EncryptedStoreTest {
         ArchiveSettings settings = ArchiveSettings.NONE.with(TestKeys.confirmed(store, "far", store.location()));
         Files.writeString(dir.resolve("store"), "scoutfs-archive 4 id=%016x fsid=%016x\n".formatted(claimedId, 2));
 
-        assertThatThrownBy(store::checkPresent).hasMessageContaining("different store");
+        assertThatThrownBy(() -> store.check(Need.READ)).hasMessageContaining("different store");
         try (Host host = Host.system()) {
             StoreOpener opener = new StoreOpener(_ -> ArchiveStore.open(dir, 1), host, 0)
                     .openNamed(List.of(store.location()), settings);

@@ -15,6 +15,7 @@ import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.MediumState;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -82,7 +83,7 @@ public record Obstacles(
     }
 
     private static OfStore ask(ArchiveStore store, FileStatus file) throws IOException {
-        store.checkPresent();
+        store.check(Need.READ);
         ArchiveRecord record = ArchiveRecord.of(file.facts(), store);
         DamageNotes.Note note = record == null ? null : store.damage().get(file.ino());
         ArchiveRecord current = file.current(store);

@@ -17,6 +17,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.error.FsException;
 
 /**
@@ -55,7 +56,7 @@ final class StateCopier {
         this.term = work.term();
         ArchiveStore store = work.store();
         ObjectStorage guarded = store.storage(() -> {
-            store.checkOwner();
+            store.check(Need.WRITE);
             if (!isValid()) {
                 throw new IOException("this agent has lost the lock of the store since it read the changes");
             }
@@ -149,7 +150,7 @@ final class StateCopier {
             // The step may still hang in the former copier.
             copier = new CatalogCopier(catalog);
             compared.remove(source.id());
-            work.store().checkPresent();
+            work.store().check(Need.READ);
         }
         latest = catalog.latest();
         boolean isDone = failure == null && (wanted == null || wanted.equals(latest));

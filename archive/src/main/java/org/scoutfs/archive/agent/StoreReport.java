@@ -13,6 +13,7 @@ import org.scoutfs.archive.ByteRate;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.RewriteLimit;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Reason;
@@ -167,7 +168,7 @@ final class StoreReport {
                 try {
                     store.makePrivate();
                 } catch (IOException e) {
-                    store.checkPresent();
+                    store.check(Need.READ);
                     failure = Reason.of(e);
                 }
             }

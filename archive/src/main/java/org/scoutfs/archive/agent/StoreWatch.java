@@ -13,6 +13,7 @@ import org.scoutfs.archive.hosts.Stamp;
 import org.scoutfs.archive.hosts.Stamps;
 import org.scoutfs.archive.hosts.StoreView;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.ReplacedStoreException;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
@@ -132,7 +133,7 @@ final class StoreWatch {
         IOException why = null;
         String problem;
         try {
-            store.checkPresent();
+            store.check(Need.READ);
             proved |= !stamp.name().equals(firstStamp);
             problem = probes ? whyNotWritable() : "";
             access = writes && problem.isEmpty() ? StoreView.Access.WRITES : StoreView.Access.READS;

@@ -21,6 +21,7 @@ import org.scoutfs.archive.store.DamagedCopies;
 import org.scoutfs.archive.store.History;
 import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.KnownStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.RecoveryKit;
 import org.scoutfs.archive.store.StoreGivenAwayException;
 import org.scoutfs.archive.store.StoreSet;
@@ -245,7 +246,7 @@ final class StoreWork implements AutoCloseable {
             watch.stampIfDue(own);
             stamps.awaitAgreement(roster.membership().number());
             if (failing) {
-                store.checkOwner();
+                store.check(Need.WRITE);
             }
             // A process that hangs keeps the drives open, so it keeps the lock of such a store, too.
             lock = store.tryLock(
@@ -280,7 +281,7 @@ final class StoreWork implements AutoCloseable {
         store.layout().dropCaches();
         String broken;
         try {
-            store.checkOwner();
+            store.check(Need.WRITE);
             exchangeSettings();
             broken = history.begin();
         } catch (IOException | FsException e) {
@@ -315,7 +316,7 @@ final class StoreWork implements AutoCloseable {
         long changed = stores.settings().changedSeconds();
         ArchiveSettings stored = ArchiveSettings.read(store);
         if (KeepPast.outlasts(stored, ArchiveSettings.read(volume))) {
-            store.checkOwner();
+            store.check(Need.WRITE);
             stored.extendPastOf(volume, clock, log);
         }
         ArchiveSettings.copy(volume, store);
@@ -347,10 +348,10 @@ final class StoreWork implements AutoCloseable {
         boolean review = clock.nanoTime() - nextReviewNanos >= 0;
         boolean clean = clock.nanoTime() - nextCleanNanos >= 0;
         if (failing || review || !store.storage().isRemote()) {
-            checkOwner();
+            requireOwnership();
             // Requests to buckets are billed, and each new stamp checks the last one anyway.
             if (failing || clean || !store.storage().isRemote()) {
-                store.checkPresent();
+                store.check(Need.READ);
             }
             // Do not check the saved position of a retiring store: retire removes it a moment before it changes the
             // store's owner.
@@ -372,9 +373,9 @@ final class StoreWork implements AutoCloseable {
         return isRetiring() ? 0 : archiver.pass(flush);
     }
 
-    private void checkOwner() throws IOException {
+    private void requireOwnership() throws IOException {
         try {
-            store.checkOwner();
+            store.check(Need.WRITE);
         } catch (StoreGivenAwayException e) {
             giveUpLock();
             throw e;
@@ -433,7 +434,7 @@ final class StoreWork implements AutoCloseable {
      */
     void probe() {
         try {
-            store.checkPresent();
+            store.check(Need.READ);
         } catch (IOException e) {
             stores.failed(store, e);
         }

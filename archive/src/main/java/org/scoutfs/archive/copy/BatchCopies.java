@@ -14,6 +14,7 @@ import org.scoutfs.archive.hosts.SharedQueue;
 import org.scoutfs.archive.rules.FileStatus;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.error.FsException;
 
@@ -63,7 +64,7 @@ public final class BatchCopies {
     public static Set<Long> run(
             Batch batch, Staging staging, ArchiveStore store, ExecutorService threads, int threadCount)
             throws FsException, IOException, InterruptedException {
-        store.checkOwner();
+        store.check(Need.WRITE);
         Map<Long, Long> versions = batch.tags();
         FileResults files = new FileResults(staging, store);
         Records records = new Records(staging.context(), store, files, threads);
@@ -82,7 +83,7 @@ public final class BatchCopies {
             do {
                 for (List<StoreWriter.Done> some = writer.confirmed(); !some.isEmpty(); some = writer.confirmed()) {
                     // The agent that archives may have written a stamp meanwhile that this host lacks.
-                    store.checkPresent();
+                    store.check(Need.READ);
                     records
                             .set(some.stream()
                                     .map(file -> file.result().written())

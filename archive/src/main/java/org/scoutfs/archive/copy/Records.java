@@ -28,6 +28,7 @@ import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -110,7 +111,7 @@ final class Records {
      */
     List<StoreWriter.Done> set(List<Written> copies) throws FsException, IOException, InterruptedException {
         // If something else was mounted at the store's place, the copies may be there.
-        store.checkUnreplaced();
+        store.check(Need.RECORD);
         Deque<Future<Set<Long>>> batches = new ArrayDeque<>();
         Set<Long> recorded = new HashSet<>();
         for (int from = 0; from < copies.size(); from += BATCH_FILES) {

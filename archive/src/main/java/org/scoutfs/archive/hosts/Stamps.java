@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.DisputedStoreException;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StoreStamps;
 import org.scoutfs.archive.volume.Volume;
@@ -47,18 +49,29 @@ public final class Stamps {
     }
 
     /**
-     * Makes {@link ArchiveStore#checkPresent} refuse any copy of the store. So nothing counts as missing, damaged or
-     * unneeded because a copy lacks it.
+     * Makes {@link ArchiveStore#check} refuse any copy of the store. So nothing counts as missing, damaged or unneeded
+     * because a copy lacks it, and nothing is released or deleted while another host sees a clone.
      */
     public void guard() {
-        store.requireOfPlace(() -> {
-            try {
-                Stamp _ = check();
-            } catch (FsException e) {
-                throw new IOException(
-                        "the volume does not say what " + store.location() + " should have: " + Failures.reason(e), e);
-            }
-        });
+        store.askVolume(
+                () -> {
+                    try {
+                        Stamp _ = check();
+                    } catch (FsException e) {
+                        throw new IOException(
+                                "the volume does not say what " + store.location() + " should have: "
+                                        + Failures.reason(e),
+                                e);
+                    }
+                },
+                () -> {
+                    try {
+                        requireAgreement(Roster.readAll(volume));
+                    } catch (FsException e) {
+                        throw new DisputedStoreException(
+                                "the roster of the volume cannot be read: " + Failures.reason(e));
+                    }
+                });
     }
 
     public Stamp read() throws FsException {
@@ -83,7 +96,7 @@ public final class Stamps {
 
     /** Returns the latest stamp, if the store has it. */
     private Stamp check() throws FsException, IOException {
-        store.checkUnreplaced();
+        store.check(Need.RECORD);
         Stamp stamp = read();
         while (!stamp.name().isEmpty() && !store.stamps().hasAtLeast(stamp.name())) {
             Stamp later = read();
@@ -128,7 +141,7 @@ public final class Stamps {
      */
     public Stamp write(int agent, boolean newTerm) throws FsException, IOException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            store.checkOwner();
+            store.check(Need.WRITE);
             Stamp former = check();
             Stamp written = replace(former, agent, newTerm || former.agent() != agent, false);
             if (written != null) {
@@ -140,7 +153,7 @@ public final class Stamps {
 
     /** Declares that this host sees the store, whatever it lacks, and ends any dispute. */
     public void accept() throws FsException, IOException {
-        store.checkOwner();
+        store.check(Need.WRITE);
         if (replace(read(), 0, true, true) == null) {
             throw new FsException(
                     Errno.EAGAIN, "an agent has just written to the store", new Advice("repeat this command"));
@@ -161,7 +174,7 @@ public final class Stamps {
                 host.clock().wallTime().seconds());
         String name = number + "." + HexFormat.of().toHexDigits(host.random().nextLong());
         List<String> added = store.stamps().add(name);
-        store.checkUnreplaced();
+        store.check(Need.RECORD);
         Stamp now = change(present -> !present.name().equals(former.name())
                 ? present
                 : new Stamp(
@@ -204,18 +217,10 @@ public final class Stamps {
                 .anyMatch(agent -> agent.has(store.id(), StoreView.Access.WRITES));
     }
 
-    /**
-     * Throws if a host sees a clone of the store, in which case nothing may be released or deleted. It makes no call to
-     * the store.
-     */
-    public void requireAgreement() throws FsException, IOException {
-        requireAgreement(Roster.readAll(volume));
-    }
-
     private void requireAgreement(Roster roster) throws IOException {
         String dispute = roster.dispute(store.id(), store.location());
         if (!dispute.isEmpty()) {
-            throw new IOException(dispute);
+            throw new DisputedStoreException(dispute);
         }
     }
 

@@ -7,6 +7,7 @@ import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.HistoryId;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.store.StorePosition;
@@ -90,7 +91,7 @@ public final class Handover {
     }
 
     private static void endHistory(ArchiveStore store) throws IOException {
-        store.checkOwner();
+        store.check(Need.WRITE);
         store.raiseVersion();
         new StoreHistory(
                         TOKEN, "none", StoreHistory.nextBegins(StoreHistory.read(store.storage())), StorePosition.START)

@@ -14,8 +14,8 @@ import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.space.Releaser.Outcome;
 import org.scoutfs.archive.space.Releaser.Result;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreSet;
-import org.scoutfs.common.command.Failures;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.format.IndexMark;
@@ -166,12 +166,9 @@ final class Holds {
         IOException failure = null;
         try {
             stores.settings().requireKeyCopy(store);
-            context.stamps(store).requireAgreement();
-            stores.run(store, store::checkPresent);
+            stores.run(store, () -> store.check(Need.FREE));
         } catch (IOException e) {
             failure = e;
-        } catch (FsException e) {
-            failure = new IOException("the roster of the volume cannot be read: " + Failures.reason(e), e);
         }
         proofs.put(store, new Proof(context.clock().nanoTime(), failure));
         return failure;

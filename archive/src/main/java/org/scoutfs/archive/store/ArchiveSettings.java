@@ -336,7 +336,7 @@ public record ArchiveSettings(
             if (present.stores.isEmpty() || present.equals(stored)) {
                 return;
             }
-            store.checkOwner();
+            store.check(Need.WRITE);
             KeepPast.requireReplaceable(stored, present);
             store.storage().put(OBJECT, present.encode());
             stored = present;

@@ -35,6 +35,7 @@ import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.backend.StoreLinks;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.common.value.PastedText;
+import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.NameText;
 
@@ -90,7 +91,8 @@ public final class ArchiveStore implements AutoCloseable {
 
     private final FailureDomain domain;
 
-    private volatile Guard placeGuard = () -> {};
+    private volatile Guard latestStamp = () -> {};
+    private volatile Guard agreement = () -> {};
     private volatile StoreHeader header;
 
     /** Opens the separate place for file contents that a store header names. */
@@ -344,26 +346,46 @@ public final class ArchiveStore implements AutoCloseable {
     }
 
     /**
-     * Checks that the same store is still at its place. Call it before treating an object as missing.
+     * Checks that this is still the right store for what the caller needs.
      *
+     * @throws StoreGivenAwayException for {@link Need#WRITE}, if it was given to another volume since it was opened
+     * @throws DisputedStoreException for {@link Need#FREE}, in that case or if a host sees a clone
      * @throws IOException if the store is gone, was replaced, or does not answer
      */
-    public void checkPresent() throws IOException {
-        StoreHeader now = StoreHeader.read(storage);
-        if (!now.isOfSameStore(header)
-                || now.fsid() != header.fsid() && !now.readers().contains(header.fsid())) {
-            throw new IOException(location() + " now holds a different store than the one that was opened");
+    public void check(Need need) throws IOException {
+        switch (need) {
+            case RECORD -> {
+                if (isReplaced()) {
+                    throw new ReplacedStoreException(location());
+                }
+            }
+            case WRITE -> {
+                StoreHeader _ = readOwnHeader();
+            }
+            case READ, FREE -> {
+                if (need == Need.FREE) {
+                    agreement.check();
+                }
+                StoreHeader now = readSameHeader();
+                if (now.fsid() != header.fsid() && need == Need.FREE) {
+                    throw new DisputedStoreException(Reason.of(new StoreGivenAwayException(location(), now.fsid())));
+                }
+                if (now.fsid() != header.fsid() && !now.readers().contains(header.fsid())) {
+                    throw otherStore();
+                }
+                if (!header.contents().isEmpty() && storage.info(header.contentsIdObject()) == null) {
+                    throw new IOException(header.contents() + " does not have the contents of the store " + location()
+                            + ", or is not mounted there: it has no '" + header.contentsIdObject() + "'");
+                }
+                latestStamp.check();
+            }
         }
-        if (!header.contents().isEmpty() && storage.info(header.contentsIdObject()) == null) {
-            throw new IOException(header.contents() + " does not have the contents of the store " + location()
-                    + ", or is not mounted there: it has no '" + header.contentsIdObject() + "'");
-        }
-        placeGuard.check();
     }
 
-    /** Sets a further check for {@link #checkPresent}, which only the volume can make. */
-    public void requireOfPlace(Guard guard) {
-        placeGuard = guard;
+    /** Sets the parts of {@link #check} that only the volume can answer. */
+    public void askVolume(Guard hasLatestStamp, Guard hasNoClone) {
+        latestStamp = hasLatestStamp;
+        agreement = hasNoClone;
     }
 
     /** Whether something else was mounted or put at the store's place since it was opened. */
@@ -371,23 +393,8 @@ public final class ArchiveStore implements AutoCloseable {
         return !storage.identity().equals(identity);
     }
 
-    public void checkUnreplaced() throws ReplacedStoreException {
-        if (isReplaced()) {
-            throw new ReplacedStoreException(location());
-        }
-    }
-
     public StoreStamps stamps() {
         return stamps;
-    }
-
-    /**
-     * Checks that the store still belongs to the same volume.
-     *
-     * @throws StoreGivenAwayException if it was given to another volume since it was opened
-     */
-    public void checkOwner() throws IOException {
-        StoreHeader _ = readOwnHeader();
     }
 
     /** Returns the fsid of the volume that the store belongs to now. */
@@ -395,11 +402,20 @@ public final class ArchiveStore implements AutoCloseable {
         return StoreHeader.read(storage).fsid();
     }
 
-    private StoreHeader readOwnHeader() throws IOException {
+    private StoreHeader readSameHeader() throws IOException {
         StoreHeader now = StoreHeader.read(storage);
         if (!now.isOfSameStore(header)) {
-            throw new IOException(location() + " now holds a different store than the one that was opened");
+            throw otherStore();
         }
+        return now;
+    }
+
+    private IOException otherStore() {
+        return new IOException(location() + " now holds a different store than the one that was opened");
+    }
+
+    private StoreHeader readOwnHeader() throws IOException {
+        StoreHeader now = readSameHeader();
         if (now.fsid() != header.fsid()) {
             throw new StoreGivenAwayException(location(), now.fsid());
         }
@@ -445,7 +461,7 @@ public final class ArchiveStore implements AutoCloseable {
      */
     public void makePrivate() throws IOException {
         for (Path directory : directories()) {
-            checkPresent();
+            check(Need.READ);
             StoreAccess.restrict(directory);
         }
     }
@@ -478,7 +494,7 @@ public final class ArchiveStore implements AutoCloseable {
     public boolean acceptsSmallObject() {
         String probe = LargeName.PREFIX + "probe";
         try {
-            checkPresent();
+            check(Need.READ);
             reserve.requireRoom(PackWriter.FILE_BYTES);
             storage.put(probe, new byte[PackWriter.FILE_BYTES]);
             storage.delete(List.of(probe));
@@ -524,7 +540,7 @@ public final class ArchiveStore implements AutoCloseable {
             storage.delete(List.of(probe));
             return written == null ? OptionalLong.empty() : OptionalLong.of(written.modifiedSeconds());
         } catch (IOException e) {
-            checkPresent();
+            check(Need.READ);
             return OptionalLong.empty();
         }
     }
@@ -591,7 +607,7 @@ public final class ArchiveStore implements AutoCloseable {
      * stage from the store.
      */
     public void giveTo(long fsid) throws IOException {
-        checkOwner();
+        check(Need.WRITE);
         storage.delete(List.of(POSITION));
         updateHeader(now -> now.withReader(now.fsid()).withOwner(fsid));
     }
@@ -727,7 +743,7 @@ public final class ArchiveStore implements AutoCloseable {
         if (failure instanceof ColdObjectException) {
             return failure;
         }
-        checkPresent();
+        check(Need.READ);
         return failure instanceof ObjectException ? failure : new UnreadableObjectException(where, failure);
     }
 
@@ -739,7 +755,7 @@ public final class ArchiveStore implements AutoCloseable {
     public @Nullable CopyLocation search(long ino, long version) throws IOException {
         CopyLocation found = layout.search(ino, version);
         if (found == null) {
-            checkPresent();
+            check(Need.READ);
         }
         return found;
     }

@@ -283,7 +283,7 @@ public final class History {
         try {
             confirmed = null;
             unsaved = null;
-            store.checkOwner();
+            store.check(Need.WRITE);
             String tokens = rootAttribute(volume, attribute(store));
             store.raiseVersion();
             StoreHistory stored = StoreHistory.read(store.storage());
@@ -347,7 +347,7 @@ public final class History {
         try {
             StorePosition stored = store.position();
             if (isBegun() && !stored.equals(position) && !position.isBefore(stored)) {
-                store.checkPresent();
+                store.check(Need.READ);
                 throw wentBack();
             }
         } finally {
@@ -452,7 +452,7 @@ public final class History {
         lock.lock();
         try {
             StoreHistory own = requireConfirmed();
-            store.checkOwner();
+            store.check(Need.WRITE);
             String former = rootAttribute(volume, attribute(store));
             StoreHistory stored = StoreHistory.read(store.storage());
             if (stored == null || whyBroken(volume, store, stored) != null || stored.firstState() != own.firstState()) {

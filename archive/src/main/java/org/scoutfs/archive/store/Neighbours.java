@@ -216,7 +216,7 @@ public final class Neighbours {
         } catch (ObjectException e) {
             // An encrypted pack also fails for damage in a gap, so the copies may be sound.
         } catch (IOException e) {
-            store.checkPresent();
+            store.check(Need.READ);
         }
         List<Copy> lacking = locations.stream()
                 .map(location -> new Copy(store, location))

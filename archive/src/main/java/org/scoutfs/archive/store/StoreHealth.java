@@ -139,7 +139,7 @@ public final class StoreHealth {
 
     private void probe() {
         try {
-            store.checkPresent();
+            store.check(Need.READ);
             failure = null;
         } catch (IOException e) {
             failed(e);

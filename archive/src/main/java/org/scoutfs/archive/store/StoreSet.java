@@ -360,7 +360,7 @@ public final class StoreSet implements AutoCloseable {
             try {
                 if (!isDown(store)) {
                     call(store, timeoutNanos, () -> {
-                        store.checkPresent();
+                        store.check(Need.READ);
                         return true;
                     });
                     answering.add(store);
@@ -468,7 +468,7 @@ public final class StoreSet implements AutoCloseable {
         }
         try {
             return StoreHealth.result(answer);
-        } catch (ObjectException e) {
+        } catch (ObjectException | DisputedStoreException e) {
             throw e;
         } catch (IOException e) {
             own.failed(e);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.Errno;
@@ -91,7 +92,7 @@ public record Attachment(
             return TapeStores.data(store).settings();
         } catch (IOException e) {
             if (e.getCause() instanceof NoSuchFileException || e.getCause() instanceof IllegalArgumentException) {
-                store.checkPresent();
+                store.check(Need.READ);
                 return null;
             }
             throw e;

@@ -7,6 +7,7 @@ import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamagedCopies;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.tape.CartridgeRecord.State;
 import org.scoutfs.common.value.ByteSizes;
 import org.scoutfs.error.FsException;
@@ -56,7 +57,7 @@ public final class CartridgeCheck {
      * within the given time.
      */
     private List<String> due(long ageSeconds) throws IOException {
-        store.checkPresent();
+        store.check(Need.READ);
         data.clearCaches();
         long since =
                 ageSeconds == 0 ? Long.MAX_VALUE : job.host().clock().wallTime().seconds() - ageSeconds;

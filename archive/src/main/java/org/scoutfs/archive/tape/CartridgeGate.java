@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.upkeep.Gate;
 import org.scoutfs.archive.upkeep.Witness;
@@ -41,11 +42,7 @@ final class CartridgeGate {
     /** Erases the cartridge unless a member is wanted, and returns its new label. */
     Label erase(Mount mount) throws FsException, IOException {
         requireUnwanted();
-        Staging staging = job.staging();
-        if (staging != null) {
-            staging.context().stamps(job.store()).requireAgreement();
-        }
-        job.store().checkPresent();
+        job.store().check(Need.FREE);
         Label next = Label.create(
                 job.host(),
                 label.store(),

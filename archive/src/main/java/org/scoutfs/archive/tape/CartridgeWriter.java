@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.tape.CartridgeRecord.State;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.Host;
@@ -266,7 +267,7 @@ public final class CartridgeWriter implements AutoCloseable {
             throw passed.values().iterator().next();
         }
         if (open.isEmpty()) {
-            store.checkPresent();
+            store.check(Need.READ);
             throw new NoCartridgeException("it has no cartridge with room: " + labelMore());
         }
         String wanted = open.stream()

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.archive.upkeep.Pauses;
 import org.scoutfs.common.command.Failures;
@@ -213,7 +214,7 @@ public final class JobContext implements Rebuild.Watch {
                 problem("cannot " + what + " " + barcode + ": " + Failures.reason(e));
             } catch (IOException e) {
                 throwIfStopped();
-                store.checkPresent();
+                store.check(Need.READ);
                 problem("cannot " + what + " " + barcode, e);
             }
         });

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.tape.cartridge.Label;
 
 /**
@@ -59,7 +60,7 @@ final class NeededMembers {
             }
             List<TapePiece> members = data.members(label, number);
             if (members == null) {
-                job.store().checkPresent();
+                job.store().check(Need.READ);
                 unknown.add(number);
             } else if (!visit(members, notes.of(TapeData.address(label, number).tarFileName()), visitor)) {
                 return false;

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.upkeep.Listing;
 import org.scoutfs.archive.upkeep.Sweeper;
@@ -74,7 +75,7 @@ final class TapeSweep {
         }
         List<TapePiece> members = data.members(cartridge.label(), at.fileNumber());
         if (members == null) {
-            job.store().checkPresent();
+            job.store().check(Need.READ);
             job.problem(Storages.where(data.location(), index.name())
                     + " is damaged, and the copies that this index lists are kept: "
                     + TapeStores.verifyCommand(job.store(), at.barcode()) + " reads it from the cartridge");

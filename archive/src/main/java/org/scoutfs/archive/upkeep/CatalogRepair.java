@@ -20,6 +20,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.History;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StoreHistory;
 import org.scoutfs.error.Counted;
@@ -90,7 +91,7 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         SortedMap<HistoryId, BitSet> missing = missing(own, lacking, awaited);
         lags |= mayLag && !allAnswer() && removeRecent(missing, all);
         if (!missing.isEmpty()) {
-            store.checkPresent();
+            store.check(Need.READ);
             problems.add(ExpectedStates.describe(missing, own.location()));
         }
         // The notes may be lost together with the states. The volume and the other stores know of those.

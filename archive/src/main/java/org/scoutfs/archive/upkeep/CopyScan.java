@@ -30,6 +30,7 @@ import org.scoutfs.archive.store.Checked;
 import org.scoutfs.archive.store.ContentsSum;
 import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.PackWriter;
@@ -282,7 +283,7 @@ public final class CopyScan implements AutoCloseable {
                     found.get(i).ifPresent(object -> stale.put(at, object));
                 } catch (IOException e) {
                     // Reading the copy shows what is wrong with it.
-                    store.checkPresent();
+                    store.check(Need.READ);
                 }
             }
         }
@@ -301,7 +302,7 @@ public final class CopyScan implements AutoCloseable {
         } catch (ObjectException | NoSuchFileException e) {
             // The object was pruned just now, or is damaged where no wanted copy is.
         } catch (IOException e) {
-            store.checkPresent();
+            store.check(Need.READ);
             writes = false;
             context.log().problem("cannot renew the copies of tables in " + store.location() + ": " + Reason.of(e));
         }

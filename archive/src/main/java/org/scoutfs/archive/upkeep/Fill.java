@@ -32,6 +32,7 @@ import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.CopyReader;
 import org.scoutfs.archive.store.LargeName;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Read;
 import org.scoutfs.archive.store.Storages;
@@ -432,7 +433,7 @@ final class Fill implements AutoCloseable {
             return;
         }
         // If this process has hung since it wrote the copies, prune may have removed them.
-        store.checkUnreplaced();
+        store.check(Need.RECORD);
         Set<String> objects = new HashSet<>();
         for (CopyLocation at : written ? copies.values() : List.<CopyLocation>of()) {
             if (objects.add(at.object()) && store.storage().info(at.object()) == null) {

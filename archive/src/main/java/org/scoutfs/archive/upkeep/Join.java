@@ -22,6 +22,7 @@ import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.backend.OrderedRequests;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackIndex;
 import org.scoutfs.archive.store.Storages;
@@ -185,7 +186,7 @@ final class Join implements AutoCloseable {
             }
             known.clear();
             // A directory that is not mounted looks empty.
-            store.checkPresent();
+            store.check(Need.READ);
         }
     }
 

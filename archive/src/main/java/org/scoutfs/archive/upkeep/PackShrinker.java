@@ -19,6 +19,7 @@ import org.scoutfs.archive.store.BatchReader;
 import org.scoutfs.archive.store.Copy;
 import org.scoutfs.archive.store.CopyAccess;
 import org.scoutfs.archive.store.CopyLocation;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.Read;
@@ -123,7 +124,7 @@ final class PackShrinker {
         try {
             moved = sweep.isDryRun() ? moved : copy(packs);
         } catch (IOException e) {
-            store.checkPresent();
+            store.check(Need.READ);
             scope = Scope.NO_PACKS;
             sweep.problem("packs are not shrunk, since a new pack could not be written and read back: " + Reason.of(e));
             return;

@@ -32,6 +32,7 @@ import org.scoutfs.archive.catalog.StateWalk;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.catalog.CatalogInode;
@@ -114,7 +115,7 @@ public final class Past {
             if (volume != null) {
                 expected.addOfVolume(CatalogMark.dropped(volume, store), own.keySet());
             }
-            store.checkPresent();
+            store.check(Need.READ);
         }
         missing = expected.missing(reached, stored.keySet());
         List<List<CatalogState>> histories = Catalog.histories(stored.keySet());

@@ -32,6 +32,7 @@ import org.scoutfs.archive.store.History;
 import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.LargeName;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PruneState;
@@ -510,7 +511,7 @@ public final class Prune {
                 return held;
             }
         } catch (IOException e) {
-            store.checkPresent();
+            store.check(Need.READ);
             if (!store.storage().isLocked(ArchiveStore.PRUNE_LOCK)) {
                 log.plain("packs are not shrunk, since nothing can be written to " + store.location() + ": "
                         + Reason.of(e));
@@ -534,9 +535,7 @@ public final class Prune {
         Verification.requireRunning(context);
         // The sync makes the changes and removals that prune has seen permanent.
         volume.sync();
-        context.stamps(store).requireAgreement();
-        store.checkPresent();
-        store.checkOwner();
+        store.check(Need.FREE);
         String why = History.whyBroken(volume, store);
         if (why != null) {
             throw new FsException(

@@ -25,6 +25,7 @@ import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.History;
 import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.KnownStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StorePosition;
@@ -279,8 +280,7 @@ public final class Retirement {
     /** Throws if this host may see only a copy of the store or of its heir, or another host does. */
     private void requireSameStores() throws FsException, IOException {
         context.stamps(heir).prove();
-        store.checkPresent();
-        context.stamps(store).requireAgreement();
+        store.check(Need.FREE);
     }
 
     private void setStoreState(KnownStore.State state) throws FsException, IOException {

@@ -20,6 +20,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FormerVersions;
 import org.scoutfs.archive.store.LargeName;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.store.PackWriter;
 import org.scoutfs.archive.store.PruneState;
@@ -351,7 +352,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
                     gate.delete(List.of(name));
                     failures = 0;
                 } catch (IOException e) {
-                    store.checkPresent();
+                    store.check(Need.READ);
                     if (++failures == MAX_FAILURES) {
                         throw e;
                     }
@@ -376,7 +377,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            store.checkPresent();
+            store.check(Need.READ);
             store.checkLocks();
             String text = "cannot update " + what + " in " + store.location() + ": " + Reason.of(e);
             if (options.now() && !store.acceptsSmallObject()) {

@@ -25,6 +25,7 @@ import org.scoutfs.archive.space.NamedReleases;
 import org.scoutfs.archive.space.Releaser;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
+import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.tape.TapeWork;
 import org.scoutfs.archive.upkeep.Findings;
@@ -356,7 +357,7 @@ final class Commands {
             int durable = world.history.uncertain().first();
             long start = world.nanos.getAsLong();
             ArchiveStore open = context.stores().all().getFirst();
-            open.checkPresent();
+            open.check(Need.READ);
             requireViewsNamed(store, Roster.read(context.volume()).problems(open.id(), store.toString()), start);
             ArchiveProgress _ = ArchiveProgress.of(open, context.clock());
             ArchiveBacklog backlog = ArchiveBacklog.of(context.volume(), open);

@@ -369,6 +369,19 @@ class ArchiveStoreTest {
     }
 
     @Test
+    void aStoreThatWasGivenAwayIsReadButJustifiesNoRelease() throws IOException {
+        ArchiveStore running = open();
+        running.check(Need.FREE);
+
+        open().giveTo(10);
+        running.check(Need.READ);
+        assertThatThrownBy(() -> running.check(Need.WRITE)).isInstanceOf(StoreGivenAwayException.class);
+        assertThatThrownBy(() -> running.check(Need.FREE))
+                .isInstanceOf(DisputedStoreException.class)
+                .hasMessageContaining("belongs to the volume with fsid 000000000000000a");
+    }
+
+    @Test
     void theFirstObjectRaisesTheVersionAndTheStoreKeepsItsLayout() throws IOException {
         ArchiveStore running = open();
         assertThat(root.resolve("store")).hasContent("scoutfs-archive 1 id=0000000000000007 fsid=0000000000000009");
@@ -376,7 +389,7 @@ class ArchiveStoreTest {
         assertThat(root.resolve("store"))
                 .hasContent("scoutfs-archive 9 id=0000000000000007 fsid=0000000000000009 packs=no layout=files");
         CopyLocation sparse = write(open(), HUGE, 1, 2, withHoles(0));
-        running.checkPresent();
+        running.check(Need.READ);
         assertThat(read(running, full)).hasSize(5 * PART);
         assertThat(read(running, sparse)).hasSize(5 * PART);
     }

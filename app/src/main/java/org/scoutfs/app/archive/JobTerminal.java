@@ -5,8 +5,6 @@ import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.scoutfs.archive.space.Staging;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.tape.BadArgumentException;
 import org.scoutfs.archive.tape.Barcodes;
@@ -63,7 +61,7 @@ public final class JobTerminal implements JobClient.Listener {
         try (Host host = Host.system();
                 ArchiveStore store = target.openTape(host)) {
             try {
-                run(host, List.of(store), null, kind, arguments);
+                run(host, store, kind, arguments);
             } catch (FsException e) {
                 // A job that has reported damage fails, and has made a cartridge suspect.
                 if (e.errno() == Errno.EIO) {
@@ -82,18 +80,13 @@ public final class JobTerminal implements JobClient.Listener {
         }
     }
 
-    /**
-     * Runs a job, and waits until it ends.
-     *
-     * @param stores the job works on the first of these
-     * @param staging used if this process runs the job itself
-     */
-    public void run(
-            Host host, List<ArchiveStore> stores, @Nullable Staging staging, String kind, List<String> arguments)
+    /** Runs a job on an open store, and waits until it ends. */
+    void run(Host host, ArchiveStore store, String kind, List<String> arguments)
             throws FsException, IOException, InterruptedException {
+        List<ArchiveStore> stores = List.of(store);
         try (Libraries libraries = new Libraries(stores, TapeAccess.ofHost(), host, this::remark)) {
-            JobSite site = new JobSite(stores, libraries, host, staging, JobKinds.ALL, _ -> {});
-            JobClient client = new JobClient(site, stores.getFirst(), this);
+            JobSite site = new JobSite(stores, libraries, host, null, JobKinds.ALL, _ -> {});
+            JobClient client = new JobClient(site, store, this);
             Signals.on("INT", client::cancel);
             Signals.on("TERM", client::cancel);
             client.run(kind, arguments);

@@ -105,7 +105,7 @@ public final class RebuildOptions {
                         .requireAll()
                         .all()) {
                     try (store) {
-                        terminal.run(host, List.of(store), null, RebuildJob.KIND, scope.toArguments());
+                        terminal.run(host, store, RebuildJob.KIND, scope.toArguments());
                     }
                 }
             } else {

@@ -37,7 +37,9 @@ class RequestLinesTest {
                 "state a\\b\nstate -\nstate @list\nstate\u00a0--json\nstate 'a'\nstate Z:\\\ndeleted a\ndeleted b";
         assertThat(calls(text.getBytes(UTF_8)))
                 .containsExactly(
-                        "archive|state|--|a/b|./-|@list|--json|'a'|.", "archive|deleted|--|a", "archive|deleted|--|b");
+                        "archive|state|--|a/b|./-|@list|--json|'a'|.",
+                        "archive|ls|--deleted|--|a",
+                        "archive|ls|--deleted|--|b");
     }
 
     @ParameterizedTest

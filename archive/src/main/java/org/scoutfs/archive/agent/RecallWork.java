@@ -82,8 +82,6 @@ final class RecallWork implements AutoCloseable {
 
     /** Starts the threads that serve waiting programs and stage requests until the session ends. */
     void start() {
-        // The first program that waits finds a thread ready.
-        stages.execute(() -> {});
         threads.loop("archive-wait", "cannot find out which programs wait for offline files", this::servePrograms);
         threads.loop("archive-queue", REQUESTS_FAIL, () -> requests.round() ? 0 : Math.max(QUEUE_MS, options.pollMs()));
     }

@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +14,7 @@ import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.Digests;
 import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.space.StagePlan.Parts;
 import org.scoutfs.archive.space.StageSpace.Claim;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Copy;
@@ -66,7 +65,7 @@ public final class StageJob {
     private volatile long wantedByte;
     private volatile boolean wanted;
     private long sliceParts = MIN_SLICE_PARTS;
-    private @Nullable Plan plan;
+    private @Nullable StagePlan plan;
     /** The data version that the offline blocks had when {@code plan} was made. */
     private long plannedVersion;
     /** The file's state when it was last read. Each slice sets it. */
@@ -93,84 +92,6 @@ public final class StageJob {
 
     /** Why a part of the file cannot be staged; null if no damage was found. */
     private @Nullable String damage;
-
-    /** A range of part numbers, from {@code first} inclusive to {@code end} exclusive. */
-    record Parts(long first, long end) {}
-
-    /**
-     * The order of the parts: from the one that a program waits for to the end, and then those before it. When a
-     * program waits for another part, staging continues from there. It holds ranges, because a file may have too many
-     * parts to list.
-     */
-    static final class Plan {
-        /** The ranges of parts that are left, as a map from first part to end. The ranges neither overlap nor touch. */
-        private final TreeMap<Long, Long> left = new TreeMap<>();
-
-        /** The part that follows the last staged one. */
-        private long next;
-
-        /** Adds the parts that a byte range touches. Ranges must be added in ascending order. */
-        void add(VolumeFile.Range bytes) {
-            long first = bytes.from() / PART;
-            long end = (bytes.to() - 1) / PART + 1;
-            Map.Entry<Long, Long> before = left.lastEntry();
-            if (before != null && before.getValue() >= first) {
-                before = left.pollLastEntry();
-                first = before.getKey();
-                end = Math.max(end, before.getValue());
-            }
-            left.put(first, end);
-        }
-
-        /**
-         * Returns the next range of consecutive parts to stage; null if all are {@link #done}.
-         *
-         * @param wantedByte the offset that a program waits for; -1 if none does
-         */
-        @Nullable
-        Parts next(long wantedByte) {
-            if (wantedByte >= 0) {
-                Parts wanted = from(wantedByte / PART);
-                if (wanted != null && wanted.first() == wantedByte / PART) {
-                    return wanted;
-                }
-            }
-            Parts following = from(next);
-            return following != null ? following : from(0);
-        }
-
-        private @Nullable Parts from(long part) {
-            Map.Entry<Long, Long> around = left.floorEntry(part);
-            if (around != null && around.getValue() > part) {
-                return new Parts(part, around.getValue());
-            }
-            Map.Entry<Long, Long> after = left.ceilingEntry(part);
-            return after == null ? null : new Parts(after.getKey(), after.getValue());
-        }
-
-        /**
-         * Removes parts from the plan that are staged or cannot be staged. They must lie within a range that
-         * {@link #next} has returned.
-         */
-        void done(Parts parts) {
-            Map.Entry<Long, Long> around = left.floorEntry(parts.first());
-            if (around == null || around.getValue() < parts.end()) {
-                throw new IllegalArgumentException(parts + " are not among the parts that are left to stage");
-            }
-            left.remove(around.getKey());
-            if (around.getKey() < parts.first()) {
-                left.put(around.getKey(), parts.first());
-            }
-            if (parts.end() < around.getValue()) {
-                left.put(parts.end(), around.getValue());
-            }
-            next = parts.end();
-        }
-
-        boolean isDone() {
-            return left.isEmpty();
-        }
-    }
 
     /** Creates a job that stages the whole file, or nothing if it does not fit. */
     public StageJob(Staging staging, OfflineFile file) {
@@ -312,10 +233,10 @@ public final class StageJob {
     private boolean advance(
             VolumeFile file, OfflineContents released, CopyReader source, Arena arena, BooleanSupplier othersWait)
             throws IOException, FsException {
-        Plan parts = plan;
+        StagePlan parts = plan;
         boolean begins = parts == null;
         if (parts == null || plannedVersion != released.version()) {
-            parts = new Plan();
+            parts = new StagePlan();
             file.offline(0, Math.min(VolumeFile.wholeBlocks(source.size()), current.size()))
                     .forEach(parts::add);
             plan = parts;
@@ -429,7 +350,8 @@ public final class StageJob {
         if (wanted >= 0 && (next.first() == wanted / PART || wanted >= archivedBytes)) {
             return true;
         }
-        return (!first || wanted < 0) && next.first() >= Objects.requireNonNull(plan).next;
+        return (!first || wanted < 0)
+                && next.first() >= Objects.requireNonNull(plan).position();
     }
 
     /**

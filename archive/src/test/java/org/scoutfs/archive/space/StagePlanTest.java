@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
-import org.scoutfs.archive.space.StageJob.Parts;
+import org.scoutfs.archive.space.StagePlan.Parts;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.volume.VolumeFile.Range;
 
@@ -16,8 +16,8 @@ class StagePlanTest {
         return hundredths * PART / 100;
     }
 
-    private static StageJob.Plan plan(Range... ranges) {
-        StageJob.Plan plan = new StageJob.Plan();
+    private static StagePlan plan(Range... ranges) {
+        StagePlan plan = new StagePlan();
         for (Range range : ranges) {
             plan.add(range);
         }
@@ -26,7 +26,7 @@ class StagePlanTest {
 
     @Test
     void rangesThatShareAPartAreOne() {
-        StageJob.Plan plan = plan(
+        StagePlan plan = plan(
                 new Range(at(10), at(20)),
                 new Range(at(30), at(150)),
                 new Range(at(190), at(200)),
@@ -36,7 +36,7 @@ class StagePlanTest {
 
     @Test
     void goesOnFromWhatIsWaitedFor() {
-        StageJob.Plan plan = plan(new Range(at(0), at(300)), new Range(at(500), at(800)));
+        StagePlan plan = plan(new Range(at(0), at(300)), new Range(at(500), at(800)));
         assertThat(plan.next(at(650))).isEqualTo(new Parts(6, 8));
         plan.done(new Parts(6, 7));
         assertThat(plan.next(-1)).isEqualTo(new Parts(7, 8));
@@ -53,14 +53,14 @@ class StagePlanTest {
 
     @Test
     void aVeryLargeFileIsOneRange() {
-        StageJob.Plan plan = plan(new Range(0, Long.MAX_VALUE));
+        StagePlan plan = plan(new Range(0, Long.MAX_VALUE));
         plan.done(new Parts(5, Long.MAX_VALUE / PART));
         assertThat(plan.next(-1)).isEqualTo(new Parts(Long.MAX_VALUE / PART, Long.MAX_VALUE / PART + 1));
     }
 
     @Test
     void whatWasNotGivenCannotBeDone() {
-        StageJob.Plan plan = plan(new Range(at(0), at(300)));
+        StagePlan plan = plan(new Range(at(0), at(300)));
         assertThatThrownBy(() -> plan.done(new Parts(2, 4))).isInstanceOf(IllegalArgumentException.class);
     }
 }

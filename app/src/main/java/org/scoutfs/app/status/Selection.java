@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.facts.Alert;
 import org.scoutfs.app.facts.Problem;
 import org.scoutfs.block.SecretCopies;
+import org.scoutfs.common.mounts.LocalMounts;
 import org.scoutfs.common.mounts.MountFacts;
 import org.scoutfs.device.Access;
 import org.scoutfs.device.BlockDevice;
@@ -19,6 +20,7 @@ import org.scoutfs.device.Sharing;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.fuse.mount.MountedDevice;
 import org.scoutfs.libc.NameText;
 import org.scoutfs.mount.SecretExposure;
@@ -39,13 +41,7 @@ record Selection(@Nullable String fsid, @Nullable VolumeState state, List<Proble
         Path path = NameText.path(name).toAbsolutePath().normalize();
         // Names are compared first, because a request to a volume could hang.
         Optional<MountFacts> mount = containing(mounts, path);
-        // A daemon that hangs cannot say where it is mounted, so then only a device is safe to look at.
-        boolean mayHang = !path.startsWith("/dev")
-                && all.stream()
-                        .anyMatch(other -> !other.isUp()
-                                && (other.mountPoint().isEmpty()
-                                        || path.startsWith(NameText.path(other.mountPoint()))));
-        if (mount.isEmpty() && !mayHang) {
+        if (mount.isEmpty() && (mounts.size() == all.size() || !isOnVolume(path))) {
             Path real = resolved(path);
             mount = containing(mounts, real);
             if (mount.isEmpty() && Files.exists(real) && !Files.isDirectory(real)) {
@@ -65,6 +61,18 @@ record Selection(@Nullable String fsid, @Nullable VolumeState state, List<Proble
         return mounts.stream()
                 .filter(mount -> path.startsWith(NameText.path(mount.mountPoint())))
                 .max(Comparator.comparingInt(mount -> mount.mountPoint().length()));
+    }
+
+    /** Asks the kernel's table, since a daemon that hangs cannot say where it is mounted. */
+    private static boolean isOnVolume(Path path) {
+        try {
+            List<Path> places =
+                    LocalMounts.all().stream().map(MountTable.Entry::directory).toList();
+            return places.stream().anyMatch(path::startsWith)
+                    || places.stream().anyMatch(LocalMounts.real(path)::startsWith);
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     private static Path resolved(Path path) {

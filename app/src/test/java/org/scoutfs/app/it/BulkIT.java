@@ -348,7 +348,7 @@ class BulkIT {
         String rule = "2 1,L,- 4711,U,S 0,L,- D 4000 -";
         Programs.shell(10, "chmod 777 '%1$s'; head -c 5000 /dev/zero > '%1$s/a'; chown 4711 '%1$s/a'".formatted(tree));
         succeeds("quota-add", "-p", root.toString(), "-r", rule);
-        succeeds("quota", "run", "--once", "-p", root.toString());
+        succeeds("archive", "run", "--once", "-p", root.toString());
         try {
             await().atMost(SECONDS, TimeUnit.SECONDS)
                     .untilAsserted(() -> assertThat(writeAs4711(tree).output()).contains("quota exceeded"));
@@ -356,7 +356,7 @@ class BulkIT {
             Files.delete(tree.resolve("a"));
             // a first try may have come before the rule was noticed
             Files.deleteIfExists(tree.resolve("b"));
-            succeeds("quota", "run", "--once", "-p", root.toString());
+            succeeds("archive", "run", "--once", "-p", root.toString());
             await().atMost(30, TimeUnit.SECONDS)
                     .untilAsserted(
                             () -> assertThat(writeAs4711(tree).exitCode()).isZero());

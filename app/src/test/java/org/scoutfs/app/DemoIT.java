@@ -86,7 +86,7 @@ class DemoIT {
         Scoutfs.Result result = Scoutfs.run(300, dir, "demo", "volume", "--tape", "--cleanup");
         assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
         assertThat(result.out())
-                .containsSubsequence("report: on A0000", "--from-tape", "recall   'report' came from tape");
+                .containsSubsequence("report: tape: on A0000", "--from-tape", "recall   'report' came from tape");
         assertThat(dir.resolve("volume")).doesNotExist();
     }
 

@@ -127,7 +127,7 @@ class ArchiveTrustIT {
                 .contains("--discard-lost-states")
                 .doesNotContain("the latest state");
         agent.succeed(120, "prune", "--discard-lost-states");
-        assertThat(agent.status()).doesNotContain("damaged");
+        assertThat(agent.status()).contains("All is well").doesNotContainPattern("(?<!, 0 )damaged");
     }
 
     @Test

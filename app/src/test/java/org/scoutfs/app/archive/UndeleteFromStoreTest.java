@@ -148,6 +148,23 @@ class UndeleteFromStoreTest {
     }
 
     @Test
+    void findsTheCopyThatAStoreGotOnlyAfterTheState() throws FsException, IOException {
+        states.publish();
+        Node file = states.create("/file", "first");
+        file.archive(one);
+        long then = states.publish().unixSeconds();
+        file.archive(two);
+        states.publish();
+        file.write("second").archive(two);
+        states.publish();
+
+        InProcess.Result result = InProcess.run(
+                "archive", "undelete", "-s", two.location(), "--only", "/file", "--at=@" + then, "--into=" + into);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(into.resolve("file")).hasContent("first");
+    }
+
+    @Test
     void aPathOfALostVolumeIsNeverWrittenInPlace() throws FsException, IOException {
         states.create("/file", "lost").archive(one);
         states.publish();

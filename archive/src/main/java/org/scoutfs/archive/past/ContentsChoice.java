@@ -46,6 +46,7 @@ public final class ContentsChoice {
             .thenComparing(Copy::interim);
 
     private final StoreSet stores;
+    private final @Nullable LaterRecords later;
     private final Set<Key> unreadable = new HashSet<>();
     private final Set<ArchiveStore> down = new HashSet<>();
     private final Map<ArchiveStore, Set<Long>> noted = new HashMap<>();
@@ -77,8 +78,15 @@ public final class ContentsChoice {
         }
     }
 
-    ContentsChoice(StoreSet stores) {
+    /** Creates a choice among the records that each inode has itself. */
+    public ContentsChoice(StoreSet stores) {
+        this(stores, null);
+    }
+
+    /** @param later is asked if no copy of an archived file can be read by its own records */
+    ContentsChoice(StoreSet stores, @Nullable LaterRecords later) {
         this.stores = stores;
+        this.later = later;
     }
 
     /** Returns whether an attribute holds a record or an interim record, of any store. */
@@ -109,9 +117,9 @@ public final class ContentsChoice {
     /**
      * Returns the choice that restores a file exactly; null for a regular file whose exact contents are in no store.
      */
-    public static @Nullable Choice exact(StoreSet stores, long ino, CatalogInode inode) throws IOException {
+    public @Nullable Choice exact(long ino, CatalogInode inode) throws IOException {
         Choice chosen = DirentType.REGULAR.isOf(inode.item().mode())
-                ? new ContentsChoice(stores).choose(ino, inode)
+                ? choose(ino, inode)
                 : new Choice(Outcome.EXACT, inode, List.of());
         return chosen.outcome == Outcome.EXACT ? chosen : null;
     }
@@ -175,7 +183,8 @@ public final class ContentsChoice {
         return choose(ino, inode, copies(ino, inode));
     }
 
-    private Choice choose(long ino, CatalogInode inode, List<Copy> copies) {
+    private Choice choose(long ino, CatalogInode inode, List<Copy> copies) throws IOException {
+        addLater(ino, inode, copies);
         Copy sound = copies.stream()
                 .filter(copy -> !unreadable.contains(new Key(copy)))
                 .findFirst()
@@ -191,7 +200,7 @@ public final class ContentsChoice {
         if (best == null) {
             return empty(inode);
         }
-        boolean exact = !best.interim && best.record.covers(inode.item());
+        boolean exact = isExact(best, inode);
         Outcome outcome = sound == null
                 ? Outcome.DAMAGED
                 : exact ? Outcome.EXACT : best.interim ? Outcome.INTERIM : Outcome.EARLIER_VERSION;
@@ -271,6 +280,35 @@ public final class ContentsChoice {
         copies.removeIf(copy -> !canBelongTo(copy.record, inode.item()));
         copies.sort(ORDER);
         return copies;
+    }
+
+    /** Adds the copies of a file's exact contents that only later states name, if its own ones cannot be read. */
+    private void addLater(long ino, CatalogInode inode, List<Copy> copies) throws IOException {
+        if (later == null
+                || copies.stream()
+                        .anyMatch(copy -> isExact(copy, inode)
+                                && !unreadable.contains(new Key(copy))
+                                && stores.whyDown(copy.store) == null)) {
+            return;
+        }
+        ArchiveRecord own = ArchiveRecord.all(ino, inode).entrySet().stream()
+                .filter(copy -> !copy.getValue() && copy.getKey().covers(inode.item()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+        CatalogInode last = own == null ? null : later.lastWith(own);
+        for (Copy copy : last == null ? List.<Copy>of() : copies(ino, last)) {
+            if (isExact(copy, inode)
+                    && copies.stream()
+                            .noneMatch(known -> known.store.id() == copy.store.id() && isExact(known, inode))) {
+                copies.add(copy);
+            }
+        }
+        copies.sort(ORDER);
+    }
+
+    private static boolean isExact(Copy copy, CatalogInode inode) {
+        return !copy.interim && copy.record.covers(inode.item());
     }
 
     /**

@@ -265,17 +265,18 @@ public final class HistoryAnswers {
     private Found find(Asker asker, Find question) throws FsException, IOException {
         AskedPath path = new AskedPath(asker, question.names());
         Set<PassedOver> reasons = EnumSet.noneOf(PassedOver.class);
-        PathHistory.Wanted wanted = (ino, inode) -> {
-            if (OpenState.isDevice(inode) || question.listing()) {
-                return !OpenState.isDevice(inode);
-            }
-            boolean hasCopy = ContentsChoice.exact(stores, ino, inode) != null;
-            boolean archived = ContentsChoice.stored(ino, inode) == PathHistory.Stored.ARCHIVED;
-            // A file with a copy is passed over only in a thinned state that does not keep it.
-            reasons.add(hasCopy ? PassedOver.THINNED : archived ? PassedOver.STORE_AWAY : PassedOver.NOT_ARCHIVED);
-            return hasCopy;
-        };
         Found found = firstResult((catalog, states) -> {
+            LaterRecords later = new LaterRecords(catalog, states.getLast().history());
+            PathHistory.Wanted wanted = (ino, inode) -> {
+                if (OpenState.isDevice(inode) || question.listing()) {
+                    return !OpenState.isDevice(inode);
+                }
+                boolean hasCopy = new ContentsChoice(stores, later).exact(ino, inode) != null;
+                boolean archived = ContentsChoice.stored(ino, inode) == PathHistory.Stored.ARCHIVED;
+                // A file with a copy is passed over only in a thinned state that does not keep it.
+                reasons.add(hasCopy ? PassedOver.THINNED : archived ? PassedOver.STORE_AWAY : PassedOver.NOT_ARCHIVED);
+                return hasCopy;
+            };
             CatalogState state =
                     new PathHistory(catalog, path, ContentsChoice::stored).last(searched(states, question), wanted);
             int count = Math.max(1, question.names().size());
@@ -330,22 +331,23 @@ public final class HistoryAnswers {
         if (known != null) {
             return known;
         }
-        CatalogLookup lookup = firstResult((catalog, states) -> {
+        OpenState found = firstResult((catalog, states) -> {
             for (CatalogState state : states) {
                 if (state.number() == key.state().number()
                         && state.id() == key.state().id()) {
-                    return catalog.lookup(state);
+                    CatalogLookup lookup = catalog.lookup(state);
+                    if (!new AskedPath(key.asker(), List.of()).reachesDirectory(lookup)) {
+                        throw OpenState.notFound();
+                    }
+                    return new OpenState(stores, lookup, new LaterRecords(catalog, state.history()), key.asker());
                 }
             }
             return null;
         });
-        if (lookup == null) {
+        if (found == null) {
             throw stateIsGone();
         }
-        if (!new AskedPath(key.asker(), List.of()).reachesDirectory(lookup)) {
-            throw OpenState.notFound();
-        }
-        return new OpenState(stores, lookup, key.asker());
+        return found;
     }
 
     /**

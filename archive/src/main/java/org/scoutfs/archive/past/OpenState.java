@@ -45,6 +45,7 @@ final class OpenState implements AutoCloseable {
 
     private final StoreSet stores;
     private final CatalogLookup lookup;
+    private final LaterRecords later;
     private final long top;
     private final AskerRights rights;
 
@@ -53,7 +54,8 @@ final class OpenState implements AutoCloseable {
 
     private record Reached(long ino, CatalogInode inode) {}
 
-    OpenState(StoreSet stores, CatalogLookup lookup, Asker asker) {
+    OpenState(StoreSet stores, CatalogLookup lookup, LaterRecords later, Asker asker) {
+        this.later = later;
         this.stores = stores;
         this.lookup = lookup;
         this.top = asker.ino();
@@ -122,7 +124,7 @@ final class OpenState implements AutoCloseable {
                     || rights.isCovered(directory.ino, way, entry)) {
                 continue;
             }
-            Choice exact = ContentsChoice.exact(stores, entry.ino(), inode);
+            Choice exact = new ContentsChoice(stores, later).exact(entry.ino(), inode);
             BatchReader.Item item =
                     exact == null || !question.withContents() || inode.item().size() > SMALL_BYTES
                             ? null
@@ -177,7 +179,7 @@ final class OpenState implements AutoCloseable {
 
     private Piece read(List<Step> steps, long offset) throws FsException, IOException {
         Reached file = reach(steps);
-        Choice exact = ContentsChoice.exact(stores, file.ino, file.inode);
+        Choice exact = new ContentsChoice(stores, later).exact(file.ino, file.inode);
         if (!rights.owns(file.inode) || exact == null || exact.copies().isEmpty() || offset < 0) {
             throw notFound();
         }

@@ -88,7 +88,7 @@ public final class RestorePlan {
         this.state = state;
         this.lookup = catalog.lookup(state);
         this.source = catalog.source(state);
-        this.choice = new ContentsChoice(stores);
+        this.choice = new ContentsChoice(stores, new LaterRecords(catalog, state.history()));
         this.predecessors = new Predecessors(catalog, state, lookup, choice, root, this::replace);
     }
 

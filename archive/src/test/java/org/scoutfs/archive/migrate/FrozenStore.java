@@ -119,7 +119,9 @@ record FrozenStore(String site, Path top, Path root) {
                 return true;
             });
             if (DirentType.REGULAR.isOf(inode.item().mode()) && state.keeps(ino)) {
-                files.put(path, store.layout().needsDrives() ? ON_TAPE : sum(ContentsChoice.exact(stores, ino, inode)));
+                files.put(
+                        path,
+                        store.layout().needsDrives() ? ON_TAPE : sum(new ContentsChoice(stores).exact(ino, inode)));
             }
         }
 

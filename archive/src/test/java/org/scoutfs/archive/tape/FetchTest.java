@@ -37,7 +37,7 @@ class FetchTest {
         CatalogInode inode = catalog.lookup(catalog.latest()).inode(ino);
         byte[] bytes = new byte[(int) inode.item().size()];
         StoreSet set = StoreSet.of(stores, site.host);
-        try (StoredBytes stored = new StoredBytes(set, ContentsChoice.exact(set, ino, inode))) {
+        try (StoredBytes stored = new StoredBytes(set, new ContentsChoice(set).exact(ino, inode))) {
             for (long at = stored.nextData(0); at < bytes.length; ) {
                 at = stored.nextData(
                         at + stored.read(at, MemorySegment.ofArray(bytes).asSlice(at)));

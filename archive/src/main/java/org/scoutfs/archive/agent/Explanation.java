@@ -76,7 +76,7 @@ public record Explanation(String rule, int copies, int wanted, Step next, long w
             return new Plan(
                     Step.STAGE,
                     0,
-                    "staged when the request has its turn; a copy in a bucket's cold storage class takes hours");
+                    "staged when the request has its turn; that takes minutes from tape, and hours from cold storage");
         }
         if (!file.hasContents()) {
             return Plan.nothing("it is empty; the catalog has its name and attributes");

@@ -137,12 +137,18 @@ public final class ContentsChoice {
         // The stores are also asked if some store has no copy, since no second copy then makes up for a lost one.
         boolean matters = copies.size() < stores.all().size()
                 || copies.stream().anyMatch(copy -> copy.interim || !copy.hasContentsOf(copies.getFirst()));
+        noteUnreadable(ino, copies, matters);
+        List<Copy> more = laterCopies(ino, inode, copies);
+        noteUnreadable(ino, more, true);
+        return choose(ino, inode, copies, more);
+    }
+
+    private void noteUnreadable(long ino, List<Copy> copies, boolean asks) {
         for (Copy copy : copies) {
-            if (unreadable.size() < MAX_UNREADABLE && isUnreadable(ino, copy, matters)) {
+            if (unreadable.size() < MAX_UNREADABLE && isUnreadable(ino, copy, asks)) {
                 unreadable.add(new Key(copy));
             }
         }
-        return choose(ino, inode, copies);
     }
 
     private boolean isUnreadable(long ino, Copy copy, boolean asks) {
@@ -180,11 +186,14 @@ public final class ContentsChoice {
      * {@link #inspect}.
      */
     Choice choose(long ino, CatalogInode inode) throws IOException {
-        return choose(ino, inode, copies(ino, inode));
+        List<Copy> copies = copies(ino, inode);
+        return choose(ino, inode, copies, laterCopies(ino, inode, copies));
     }
 
-    private Choice choose(long ino, CatalogInode inode, List<Copy> copies) throws IOException {
-        addLater(ino, inode, copies);
+    private Choice choose(long ino, CatalogInode inode, List<Copy> own, List<Copy> ofLater) {
+        List<Copy> copies = new ArrayList<>(own);
+        ofLater.stream().filter(copy -> !unreadable.contains(new Key(copy))).forEach(copies::add);
+        copies.sort(ORDER);
         Copy sound = copies.stream()
                 .filter(copy -> !unreadable.contains(new Key(copy)))
                 .findFirst()
@@ -282,14 +291,14 @@ public final class ContentsChoice {
         return copies;
     }
 
-    /** Adds the copies of a file's exact contents that only later states name, if its own ones cannot be read. */
-    private void addLater(long ino, CatalogInode inode, List<Copy> copies) throws IOException {
+    /** Returns the copies of a file's exact contents that only later states name, if its own ones cannot be read. */
+    private List<Copy> laterCopies(long ino, CatalogInode inode, List<Copy> copies) throws IOException {
         if (later == null
                 || copies.stream()
                         .anyMatch(copy -> isExact(copy, inode)
                                 && !unreadable.contains(new Key(copy))
                                 && stores.whyDown(copy.store) == null)) {
-            return;
+            return List.of();
         }
         ArchiveRecord own = ArchiveRecord.all(ino, inode).entrySet().stream()
                 .filter(copy -> !copy.getValue() && copy.getKey().covers(inode.item()))
@@ -297,14 +306,14 @@ public final class ContentsChoice {
                 .findFirst()
                 .orElse(null);
         CatalogInode last = own == null ? null : later.lastWith(own);
-        for (Copy copy : last == null ? List.<Copy>of() : copies(ino, last)) {
-            if (isExact(copy, inode)
-                    && copies.stream()
-                            .noneMatch(known -> known.store.id() == copy.store.id() && isExact(known, inode))) {
-                copies.add(copy);
-            }
-        }
-        copies.sort(ORDER);
+        return last == null
+                ? List.of()
+                : copies(ino, last).stream()
+                        .filter(copy -> isExact(copy, inode)
+                                && copies.stream()
+                                        .noneMatch(
+                                                known -> known.store.id() == copy.store.id() && isExact(known, inode)))
+                        .toList();
     }
 
     private static boolean isExact(Copy copy, CatalogInode inode) {

@@ -20,6 +20,7 @@ import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ObjectName;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
+import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
 
 /**
@@ -215,7 +216,11 @@ final class StoredTree {
                     choice.outcome() == Outcome.EARLIER_FILE ? List.<ContentsChoice.Copy>of() : choice.copies()) {
                 Copy copy = new Copy(store, chosen.record(), chosen.interim());
                 world.require(
-                        names.contains(copy.record.object()), "a restore of %s guesses %s for %s", name, copy, node);
+                        names.contains(copy.record.object()) || isNamedLater(store, plan.state(), node, copy),
+                        "a restore of %s guesses %s for %s",
+                        name,
+                        copy,
+                        node);
                 world.require(
                         contents(node, moments.first(), copy) != null,
                         "a restore of %s gives %s contents that it never had: %s",
@@ -224,6 +229,26 @@ final class StoredTree {
                         copy);
             }
         }
+    }
+
+    /** Whether a later state of the same history has a record of a copy, which has the very contents of the file. */
+    private static boolean isNamedLater(SimulatedStore store, CatalogState state, Node node, Copy copy)
+            throws FsException, IOException {
+        if (copy.interim || copy.record.size() != node.contents.bytes.size) {
+            return false;
+        }
+        for (CatalogState later : store.catalog().allStates()) {
+            CatalogInode inode =
+                    later.history().equals(state.history()) && later.compareTo(state) > 0 && !store.wasDamaged(later)
+                            ? store.catalog().lookup(later).inode(node.ino)
+                            : null;
+            if (inode != null
+                    && ArchiveRecord.all(node.ino, inode).keySet().stream()
+                            .anyMatch(record -> record.object().equals(copy.record.object()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the state has a file with the very contents that it had then. */

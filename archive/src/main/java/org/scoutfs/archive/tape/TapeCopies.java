@@ -160,6 +160,8 @@ public final class TapeCopies implements StoreWriter {
     public boolean await() throws IOException, InterruptedException {
         flushing = queue.size() > 0;
         if (flushing && !queue.hasDone()) {
+            // Nothing is written once another agent has taken the store over.
+            store.checkLocks();
             requireProgress();
             host.clock().sleep(POLL_NANOS);
         }

@@ -40,9 +40,12 @@ class ArchiveSimulationTest {
                 .isEqualTo(ArchiveSimulation.run(seed, dir, Scenario.SILENT));
     }
 
-    /** Between them, these seeds have tape, movers and a full disk. */
+    /**
+     * Between them, these seeds have tape, movers and a full disk. In the last, an agent takes tape over from a single
+     * run.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {1, 5, 10})
+    @ValueSource(longs = {1, 5, 10, 14_000_009})
     @Tag("simulation")
     void aLongSeedRepeatsExactly(long seed) {
         aSeedFindsNothingAndRepeatsExactly(seed);

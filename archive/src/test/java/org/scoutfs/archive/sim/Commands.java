@@ -342,8 +342,8 @@ final class Commands {
             } catch (IOException e) {
                 boolean needsPerson = world.tape != null && world.tape.needsPerson(e, start);
                 // It has missed a store that was down, whose lock and drives another agent has got.
-                boolean drivesTaken =
-                        !process.faultyStores.isEmpty() && e.getMessage().contains("' is in use");
+                boolean drivesTaken = !process.faultyStores.isEmpty()
+                        && e.getMessage().matches("(?s).*(' is in use|may have taken over).*");
                 if (!e.getMessage().startsWith("another agent archives") && !drivesTaken && !needsPerson) {
                     throw e;
                 }

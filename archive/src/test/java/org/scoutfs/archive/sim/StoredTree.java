@@ -53,7 +53,7 @@ final class StoredTree {
         this.name = state + " of " + store;
         SeenTree seen = SeenTree.of(store.catalog().lookup(state));
         moments = world.found.computeIfAbsent(
-                state, _ -> world.history.find(seen, new TreeHistory.Span(0, world.published.get(state)), name));
+                state, _ -> world.history.find(seen, new TreeHistory.Span(0, firstPublished(state)), name));
         then = world.history.at(moments.last());
         for (Map.Entry<String, Node> path : then.paths().entrySet()) {
             Node node = path.getValue();
@@ -63,6 +63,16 @@ final class StoredTree {
             }
         }
         world.count(Event.STATE_CHECKED);
+    }
+
+    /** A state that a restore has published again is no later than its original. */
+    private int firstPublished(CatalogState state) {
+        return world.published.entrySet().stream()
+                .filter(one -> one.getKey().equals(state)
+                        || state.seq() == 0 && one.getKey().id() == state.id())
+                .mapToInt(Map.Entry::getValue)
+                .min()
+                .orElseThrow();
     }
 
     /** Checks all states that a store has. */

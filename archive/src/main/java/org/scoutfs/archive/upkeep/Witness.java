@@ -303,7 +303,7 @@ public final class Witness {
     }
 
     private <T> T ask(CatalogState state, Question<T> question) throws IOException {
-        String why = "";
+        List<String> why = new ArrayList<>();
         for (Catalog catalog : catalogs) {
             try {
                 Tree tree = trees.containsKey(state) ? trees.get(state) : new Tree(catalog.lookup(state));
@@ -311,10 +311,10 @@ public final class Witness {
                 return question.ask(tree);
             } catch (ObjectException | FsException e) {
                 trees.remove(state);
-                why = Reason.of(e);
+                why.add(Reason.of(e));
             }
         }
-        throw unknown(why);
+        throw unknown(String.join("; ", why));
     }
 
     /**

@@ -151,9 +151,13 @@ public final class History {
             return null;
         }
         long storedSeq = stored == null ? -1 : seqOf(stored.token());
-        return storedSeq >= 0 && storedSeq < confirmedSeq(volume, store)
-                ? "the store went back in time"
-                : "the volume went back to a snapshot, or was restored";
+        if (storedSeq < 0 || storedSeq >= confirmedSeq(volume, store)) {
+            return "the volume went back to a snapshot, or was restored";
+        }
+        // An agent that begins a new history gives the volume its only token a moment before the store gets it.
+        return tokens.size() == 1
+                ? "the volume went back, or the store went back in time"
+                : "the store went back in time";
     }
 
     /**

@@ -55,15 +55,15 @@ public final class CatalogCopier {
         for (Catalog other : from) {
             expected.add(other.storage());
         }
-        CatalogState last = null;
+        List<CatalogState> copied = new ArrayList<>();
         for (CatalogState state : lacking.descendingSet()) {
             try {
                 if (!expected.isDropped(state)) {
                     copy(state, from, null);
-                    if (last == null && (own.isEmpty() || state.compareTo(own.getLast()) > 0)) {
+                    if (copied.isEmpty() && (own.isEmpty() || state.compareTo(own.getLast()) > 0)) {
                         ExpectedStates.published(storage, state);
                     }
-                    last = state;
+                    copied.add(state);
                 }
             } catch (ObjectException e) {
                 for (Catalog other : from) {
@@ -75,6 +75,21 @@ public final class CatalogCopier {
             }
         }
         expected.save(storage);
+        takeBackDropped(copied);
+    }
+
+    /** Deletes the states that a prune of this store has dropped while they were copied. It deletes their contents. */
+    private void takeBackDropped(List<CatalogState> copied) throws IOException {
+        if (!copied.isEmpty()) {
+            ExpectedStates now = new ExpectedStates().add(storage);
+            List<String> dropped = copied.stream()
+                    .filter(now::isDropped)
+                    .map(CatalogState::name)
+                    .toList();
+            if (!dropped.isEmpty()) {
+                storage.delete(dropped);
+            }
+        }
     }
 
     /** Copies a state that is later than all that the store has. */
@@ -105,6 +120,7 @@ public final class CatalogCopier {
             copy(state, List.of(from), null);
         }
         ExpectedStates.published(storage, latest);
+        takeBackDropped(states.subList(0, Math.max(0, states.size() - 1)));
         return true;
     }
 

@@ -320,7 +320,8 @@ public final class Past {
 
     /**
      * Returns the states that one store does not need for the past after a cut-off. Call it after {@link #read}. A
-     * store that has yet to copy the next kept state keeps the one before, so that it can still restore the volume.
+     * store that has yet to copy the next kept state keeps the one before, so that it can still restore the volume. An
+     * expired state that it lacks is spare, or it would be copied after its contents have gone.
      */
     List<CatalogState> spareAmong(Set<CatalogState> own, long cutOff) {
         List<CatalogState> spare = new ArrayList<>();
@@ -330,10 +331,10 @@ public final class Past {
                 spare.add(state);
             } else if (endOf(state) > cutOff && !thinned.contains(state)) {
                 hasNext = own.contains(state) || hasNext && isDropped(state);
-            } else if (hasNext) {
+            } else if (hasNext || !own.contains(state)) {
                 spare.add(state);
             } else {
-                hasNext = own.contains(state);
+                hasNext = true;
             }
         }
         return spare.reversed();

@@ -503,6 +503,24 @@ class PruneTest {
     }
 
     @Test
+    void aStoreWithoutStatesDoesNotCopyOneThatItsPruneHasLetExpire() throws Exception {
+        make(4);
+        WatchedStorage behind = f.addStore();
+        f.publish();
+        f.archived(100);
+        f.publish();
+        f.pass(2 * DAY);
+        f.keepPast(DAY);
+
+        new Prune(f.agent.context(f.stores), TestUpkeep.now()).run(List.of(f.stores.getLast()));
+        f.copyStates(behind);
+
+        assertThat(new Catalog(behind).states())
+                .extracting(CatalogState::number)
+                .containsExactly(1);
+    }
+
+    @Test
     void aStoreThatIsBehindKeepsTheContentsOfItsLastState() throws Exception {
         make(4);
         WatchedStorage ahead = f.addStore();

@@ -32,6 +32,8 @@ final class StoredTree {
     final TreeHistory.Span moments;
 
     private final World world;
+    private final SimulatedStore source;
+    private final CatalogState state;
     private final String name;
     private final KnownTree then;
 
@@ -50,6 +52,8 @@ final class StoredTree {
     StoredTree(World world, SimulatedStore store, CatalogState state, List<SimulatedStore> stores)
             throws FsException, IOException {
         this.world = world;
+        this.source = store;
+        this.state = state;
         this.name = state + " of " + store;
         SeenTree seen = SeenTree.of(store.catalog().lookup(state));
         moments = world.found.computeIfAbsent(
@@ -226,7 +230,7 @@ final class StoredTree {
                     choice.outcome() == Outcome.EARLIER_FILE ? List.<ContentsChoice.Copy>of() : choice.copies()) {
                 Copy copy = new Copy(store, chosen.record(), chosen.interim());
                 world.require(
-                        names.contains(copy.record.object()) || isNamedLater(store, plan.state(), node, copy),
+                        names.contains(copy.record.object()) || isNamedLater(node, copy),
                         "a restore of %s guesses %s for %s",
                         name,
                         copy,
@@ -242,15 +246,14 @@ final class StoredTree {
     }
 
     /** Whether a later state of the same history has a record of a copy, which has the very contents of the file. */
-    private static boolean isNamedLater(SimulatedStore store, CatalogState state, Node node, Copy copy)
-            throws FsException, IOException {
+    private boolean isNamedLater(Node node, Copy copy) throws FsException, IOException {
         if (copy.interim || copy.record.size() != node.contents.bytes.size) {
             return false;
         }
-        for (CatalogState later : store.catalog().allStates()) {
+        for (CatalogState later : source.catalog().allStates()) {
             CatalogInode inode =
-                    later.history().equals(state.history()) && later.compareTo(state) > 0 && !store.wasDamaged(later)
-                            ? store.catalog().lookup(later).inode(node.ino)
+                    later.history().equals(state.history()) && later.compareTo(state) > 0 && !source.wasDamaged(later)
+                            ? source.catalog().lookup(later).inode(node.ino)
                             : null;
             if (inode != null
                     && ArchiveRecord.all(node.ino, inode).keySet().stream()
@@ -338,7 +341,11 @@ final class StoredTree {
             throw new AssertionError(what + " and gives it no record");
         }
         world.require(
-                !sound || copy.record.version() == latest.getFirst().record.version() && inode.ino() == node.ino,
+                !sound
+                        || inode.ino() == node.ino
+                                && (copy.record.version()
+                                                == latest.getFirst().record.version()
+                                        || outcome == null && isNamedLater(node, copy)),
                 "%s and gives it %s",
                 what,
                 copy);

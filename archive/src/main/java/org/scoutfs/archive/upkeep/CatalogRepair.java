@@ -152,8 +152,8 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
 
     /**
      * Returns the states that an agent has yet to copy: all of them if the store is new, those of the former catalogs
-     * of other stores, recent ones, and those that came after its agent had ended. A store that has lost all states, or
-     * the earlier ones without an agent, awaits none.
+     * of other stores, recent ones, the latest ones of a host whose clock is ahead, and those that came after its agent
+     * had ended. A store that has lost all states, or the earlier ones without an agent, awaits none.
      */
     private Set<CatalogState> awaited(Set<CatalogState> lacking, Catalog catalog, List<CatalogState> own)
             throws FsException, IOException {
@@ -175,6 +175,10 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
         return lacking.stream()
                 .filter(state -> isNew
                         || (isAsLeft && !own.getLast().follows(state))
+                        || (hasAgent
+                                && !own.isEmpty()
+                                && state.follows(own.getLast())
+                                && state.unixSeconds() > context.nowSeconds())
                         || (state.history().store() != 0 && state.history().store() != store.id())
                         || (Math.abs(context.nowSeconds() - state.unixSeconds()) < seconds
                                 && !own.isEmpty()

@@ -190,7 +190,9 @@ final class Calm {
     private long damagedStates(SimulatedStore store) throws IOException {
         long damaged = 0;
         for (CatalogState state : store.catalog().states()) {
-            damaged += store.wasDamaged(state) && !world.prunedStates.contains(state) ? 1 : 0;
+            boolean givenUp =
+                    world.prunedStates.contains(state) || world.stores.stream().allMatch(one -> one.hasGivenUp(state));
+            damaged += store.wasDamaged(state) && !givenUp ? 1 : 0;
         }
         return damaged;
     }

@@ -40,6 +40,10 @@ final class StoreChanges {
         life.await(life.commands.changeSettings(now -> now.with(
                 known.withKey(TestKeys.confirmed(store.direct(), "", "").key()))));
         store.addedNanos = world.nanos.getAsLong();
+        if (world.tape != null) {
+            // The agents begin new sessions, which ends a file of several pieces.
+            world.tape.interruptions++;
+        }
         world.count(Event.STORE_ADDED);
     }
 

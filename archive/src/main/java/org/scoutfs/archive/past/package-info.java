@@ -5,8 +5,8 @@
  *
  * <p>{@code archive log}, {@code ls}, {@code undelete} and {@code rollback} put their questions to a
  * {@link org.scoutfs.archive.past.Past}, and get {@link org.scoutfs.archive.past.EarlierFile}s to list or copy. Root's
- * command answers in its own process with {@link org.scoutfs.archive.past.WholePast}, which sees all histories. A user's
- * command sends {@link org.scoutfs.archive.past.HistoryQuestions} through the mailbox, and the agent gives
+ * command answers in its own process with {@link org.scoutfs.archive.past.WholePast}, which sees all histories. A
+ * user's command sends {@link org.scoutfs.archive.past.HistoryQuestions} through the mailbox, and the agent gives
  * {@link org.scoutfs.archive.past.HistoryAnswers}. Both run the same searches. The agent only reads. The command
  * writes, with the user's rights and quota.
  *

@@ -89,12 +89,13 @@ final class SmallStaging {
                             results.put(file.ino(), RecallResult.unavailable(staging, file, why));
                         }
                         faults += why instanceof ObjectException && !(why instanceof ColdObjectException) ? 1 : 0;
-                    } else if (read instanceof CopyReader source
-                            && source.whole() instanceof byte[] contents
-                            && !Digests.isZero(MemorySegment.ofArray(contents))) {
-                        sources.add(OfflineFile.noteRead(staging, file.ino(), source, 0, true));
-                        call.add(new StagedFile(file.ino(), source.version(), MemorySegment.ofArray(contents)));
-                        callBytes += file.bytes();
+                    } else if (read instanceof CopyReader source) {
+                        byte[] contents = source.whole();
+                        if (contents != null && !Digests.isZero(MemorySegment.ofArray(contents))) {
+                            sources.add(OfflineFile.noteRead(staging, file.ino(), source, 0, true));
+                            call.add(new StagedFile(file.ino(), source.version(), MemorySegment.ofArray(contents)));
+                            callBytes += file.bytes();
+                        }
                     }
                 }
                 if (call.size() == CALL_FILES || callBytes >= CALL_BYTES) {

@@ -75,7 +75,7 @@ class AppFloorsTest {
             Map.entry("rules", 2200),
             Map.entry("space", 4500),
             Map.entry("copy", 2300),
-            Map.entry("past", 3100),
+            Map.entry("past", 3200),
             Map.entry("upkeep", 5000),
             Map.entry("agent", 5000),
             Map.entry("tape", 9200),

@@ -207,6 +207,13 @@ final class CatalogWork implements AutoCloseable {
             if (open != null && open.latest() != null) {
                 own.wrote(Objects.requireNonNull(open.latest()));
             }
+            CatalogState purged = mark.state();
+            if (purged != null && purged.replaces(own.latest()) && own.catalog().has(purged)) {
+                own.wrote(purged);
+                if (open != null) {
+                    open.follow(purged);
+                }
+            }
             if (open != null && open.isOvertaken(mark)) {
                 // Its merge would publish an earlier moment after the copied states.
                 closeWriter();

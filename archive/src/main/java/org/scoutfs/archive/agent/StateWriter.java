@@ -110,6 +110,11 @@ final class StateWriter implements AutoCloseable {
         return !mark.history().equals(begun.history()) || mark.isAfter(begun.state()) && mark.isAfter(keeper.latest());
     }
 
+    /** See {@link CatalogKeeper#follow}. */
+    void follow(CatalogState purged) {
+        keeper.follow(purged);
+    }
+
     boolean hasFreshVersions() {
         return !fresh.isEmpty();
     }

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -138,6 +139,7 @@ public final class Catalog {
             }
             return true;
         });
+        times.keySet().retainAll(Set.copyOf(CatalogState.current(times.keySet())));
         return times;
     }
 
@@ -249,6 +251,11 @@ public final class Catalog {
     /** Returns all records that existed at a state, sorted, each key once. The result is not thread-safe. */
     public CatalogSource source(CatalogState state) throws IOException {
         return segments.existing(states.segments(state));
+    }
+
+    /** Returns all records of one segment, also those that no state uses any more. */
+    public RecordCursor records(Segment segment) throws IOException {
+        return readers().merged(List.of(segment), 0);
     }
 
     /** Returns the size of the segments of a state without compression. */

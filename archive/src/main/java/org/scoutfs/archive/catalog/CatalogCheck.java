@@ -59,7 +59,7 @@ final class CatalogCheck {
     ObjectException failure(Segment segment) throws IOException {
         if (!known.containsKey(segment)) {
             try {
-                RecordCursor records = catalog.readers().merged(List.of(segment), 0);
+                RecordCursor records = catalog.records(segment);
                 while (records.get() != null) {
                     records.next();
                 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -48,6 +49,8 @@ public final class CatalogCopier {
             lacking.addAll(other.allStates());
         }
         List<CatalogState> own = to.allStates();
+        lacking.addAll(own);
+        lacking.retainAll(Set.copyOf(CatalogState.current(lacking)));
         own.forEach(lacking::remove);
         // Prune notes a state before it deletes it, so notes that are read after the listings explain each gap.
         ExpectedStates expected =
@@ -78,7 +81,7 @@ public final class CatalogCopier {
         takeBackDropped(copied);
     }
 
-    /** Deletes the states that a prune of this store has dropped while they were copied. It deletes their contents. */
+    /** Deletes the states that a prune of this store has dropped meanwhile, since that prune deletes their contents. */
     private void takeBackDropped(List<CatalogState> copied) throws IOException {
         if (!copied.isEmpty()) {
             ExpectedStates now = new ExpectedStates().add(storage);
@@ -159,18 +162,23 @@ public final class CatalogCopier {
             if (check == null ? known.contains(segment) : check.failure(segment) == null) {
                 continue;
             }
-            ObjectStorage.Info there = storage.info(segment.name());
-            if (check != null || there == null || there.bytes() != segment.bytes()) {
-                Segment _ = fromAny(
-                        from.stream().filter(other -> !other.equals(to)).toList(),
-                        other -> copy(segment, other, there != null));
-            }
+            copy(segment, from, check != null);
             if (check != null) {
                 check.forget(segment);
             }
         }
         storage.put(state.name(), StateText.encode(state, segments));
         known = segments;
+    }
+
+    /** @param always whether a segment with the right length is replaced too */
+    void copy(Segment segment, List<Catalog> from, boolean always) throws IOException {
+        ObjectStorage.Info there = storage.info(segment.name());
+        if (always || there == null || there.bytes() != segment.bytes()) {
+            Segment _ = fromAny(
+                    from.stream().filter(other -> !other.equals(to)).toList(),
+                    other -> copy(segment, other, there != null));
+        }
     }
 
     /** The source is verified first if it would replace an object, whose other blocks may be the last sound ones. */

@@ -64,6 +64,8 @@ public final class CatalogKeeper implements AutoCloseable {
     /** The state to build on until this keeper has published one. */
     private volatile @Nullable CatalogState start;
 
+    private volatile @Nullable CatalogState lastPurged;
+
     private @Nullable Earlier earlier;
     private boolean skipsStates;
 
@@ -101,6 +103,18 @@ public final class CatalogKeeper implements AutoCloseable {
     /** Returns the state that the next one builds on, or null if it is not known. Any thread may call it. */
     public @Nullable CatalogState latest() {
         return latest;
+    }
+
+    /** Builds on a state from now on, if a purge has written it in place of the latest one. */
+    public void follow(CatalogState purged) {
+        publishing.lock();
+        try {
+            start = purged.replaces(start) ? purged : start;
+            latest = purged.replaces(latest) ? purged : latest;
+            lastPurged = purged;
+        } finally {
+            publishing.unlock();
+        }
     }
 
     /** Returns the seq up to which the volume was read. */
@@ -305,7 +319,15 @@ public final class CatalogKeeper implements AutoCloseable {
      * are published meanwhile.
      */
     public void merge() throws FsException, IOException {
-        merge(List.of());
+        CatalogState purged = lastPurged;
+        try {
+            merge(List.of());
+        } catch (DamagedObjectException e) {
+            // A purge deletes the segments that it has replaced, also while they are merged.
+            if (Objects.equals(purged, lastPurged)) {
+                throw e;
+            }
+        }
         needsNoMergeBeside = null;
     }
 

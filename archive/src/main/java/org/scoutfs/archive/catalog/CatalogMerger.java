@@ -85,6 +85,10 @@ final class CatalogMerger {
         List<Segment> all = new ArrayList<>(states.segments(state));
         int at = Collections.indexOfSubList(all, merged.old);
         if (at < 0) {
+            // A purge has replaced them, so the merged one may have names that it has erased.
+            if (merged.one != null) {
+                segments.withdraw(merged.one);
+            }
             return state;
         }
         List<Segment> replaced = all.subList(at, at + merged.old.size());
@@ -92,6 +96,6 @@ final class CatalogMerger {
         if (merged.one != null) {
             replaced.add(merged.one);
         }
-        return states.publish(state.history(), state, all, state.seq(), state.unixSeconds());
+        return states.publish(state.history(), state, all, at + 1, state.seq(), state.unixSeconds());
     }
 }

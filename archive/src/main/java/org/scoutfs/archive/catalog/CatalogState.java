@@ -1,10 +1,14 @@
 package org.scoutfs.archive.catalog;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param seq the last of the volume's changes that the state includes; unsigned
  * @param id distinguishes states that two agents published at the same time
  * @param thinned whether only the inodes in its first segment have their contents. Only a migration adds such states
- * @param storedSeconds when a migrated state was first written, by the clock of its store; else 0
+ * @param storedSeconds when a migrated or purged state was first written, by the clock of its store; else 0
  */
 public record CatalogState(
         HistoryId history, long unixSeconds, int number, long seq, long id, boolean thinned, long storedSeconds)
@@ -29,6 +33,10 @@ public record CatalogState(
     public static final String FOLDER = Catalog.FOLDER + "histories/";
 
     private static final String THINNED = ".thinned";
+
+    /** How often a state can be purged. The random ids of two other states are almost never this close. */
+    private static final int MAX_PURGES = 1 << 16;
+
     private static final Pattern NAME = Pattern.compile(
             FOLDER
                     + "([0-9a-f]{16}-[0-9a-f]{16})/(\\d{12})-([0-9a-f]{8})-([0-9a-f]{16})-([0-9a-f]{16})(?:-(\\d{1,12}))?(\\.thinned)?");
@@ -58,6 +66,38 @@ public record CatalogState(
         return FOLDER + history + String.format(Locale.ROOT, "/%012d-", unixSeconds) + hex.toHexDigits(number) + "-"
                 + hex.toHexDigits(seq) + "-" + hex.toHexDigits(id) + (storedSeconds == 0 ? "" : "-" + storedSeconds)
                 + (thinned ? THINNED : "");
+    }
+
+    /**
+     * Returns the state that a purge writes in place of this one.
+     *
+     * @param seconds the Unix time at which the first store got this state, so that it expires as it would have
+     */
+    public CatalogState purged(long seconds) {
+        return new CatalogState(history, unixSeconds, number, seq, id + 1, thinned, Math.max(1, seconds));
+    }
+
+    /** Returns whether one or more purges have written this state in place of another. */
+    public boolean replaces(@Nullable CatalogState other) {
+        return other != null
+                && storedSeconds != 0
+                && number == other.number
+                && history.equals(other.history)
+                && seq == other.seq
+                && id - other.id > 0
+                && id - other.id < MAX_PURGES;
+    }
+
+    /** Returns those of some states that none of the others {@linkplain #replaces replaces}, oldest first. */
+    public static List<CatalogState> current(Collection<CatalogState> states) {
+        Map<Integer, List<CatalogState>> purged = states.stream()
+                .filter(state -> state.storedSeconds != 0)
+                .collect(Collectors.groupingBy(CatalogState::number));
+        return states.stream()
+                .filter(state ->
+                        purged.getOrDefault(state.number, List.of()).stream().noneMatch(one -> one.replaces(state)))
+                .sorted()
+                .toList();
     }
 
     /** Returns whether this state was written after another one, by their numbers. */

@@ -17,7 +17,7 @@ import org.scoutfs.error.FsException;
  * them in the store, so that the next agent goes on where this one has stopped. Not thread-safe.
  */
 public final class FirstState {
-    private static final String NOTE = Catalog.FOLDER + "unfinished";
+    static final String NOTE = Catalog.FOLDER + "unfinished";
 
     /** A segment gets at least this share of the inodes read so far, so that a large volume does not get thousands. */
     private static final int SHARE = 8;

@@ -1,11 +1,13 @@
 package org.scoutfs.archive.catalog;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.roaringbitmap.RoaringBitmap;
+import org.scoutfs.error.FsException;
 
 /**
  * A set of inode numbers, in unsigned order. It takes two bytes for a member, but no more than a bit for each number of
@@ -25,6 +27,23 @@ public final class InodeSet {
     public boolean add(long ino) {
         return groups.computeIfAbsent(ino >>> Integer.SIZE, _ -> new RoaringBitmap())
                 .checkedAdd((int) ino);
+    }
+
+    public boolean isEmpty() {
+        return groups.values().stream().allMatch(RoaringBitmap::isEmpty);
+    }
+
+    /** Visits the members in lists of a limited length. */
+    public void forEach(int limit, Batches visitor) throws FsException, IOException {
+        for (List<Long> some = list(0, limit); !some.isEmpty(); some = list(some.getLast() + 1, limit)) {
+            visitor.batch(some);
+        }
+    }
+
+    /** Receives some members. */
+    @FunctionalInterface
+    public interface Batches {
+        void batch(List<Long> inos) throws FsException, IOException;
     }
 
     public void remove(long ino) {

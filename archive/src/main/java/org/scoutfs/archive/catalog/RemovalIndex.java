@@ -90,6 +90,11 @@ public final class RemovalIndex {
         return new CatalogRecord(0, Kind.VOLUME, COVERAGE, value);
     }
 
+    /** Whether a record says that the index covers states before the one with this seq. */
+    public static boolean coversBefore(CatalogRecord record, long seq) {
+        return record.kind() == Kind.VOLUME && record.part() == COVERAGE && Long.compareUnsigned(seq(record), seq) < 0;
+    }
+
     /** Whether a record is part of the index, and concerns only states before the one with this seq. */
     static boolean isObsolete(CatalogRecord record, long oldestSeq) {
         return record.kind() == Kind.VOLUME

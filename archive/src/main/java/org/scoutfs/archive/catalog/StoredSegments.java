@@ -59,6 +59,11 @@ final class StoredSegments {
         }
     }
 
+    /** Removes a segment that this process has written, and that no state names. */
+    void withdraw(Segment segment) throws IOException {
+        storage.withdraw(segment.name());
+    }
+
     SegmentReader open(Segment segment, BlockCache cache) throws IOException {
         return new SegmentReader(SegmentBytes.stored(storage, segment.name()), segment, cache);
     }

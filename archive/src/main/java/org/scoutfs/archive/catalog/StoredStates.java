@@ -37,12 +37,15 @@ final class StoredStates {
 
     /** Lists the states whose names sort after a name, oldest first. */
     static List<CatalogState> list(ObjectStorage storage, String after) throws IOException {
+        return CatalogState.current(listWithReplaced(storage, after));
+    }
+
+    static List<CatalogState> listWithReplaced(ObjectStorage storage, String after) throws IOException {
         List<CatalogState> states = new ArrayList<>();
         storage.forEachAfter(CatalogState.FOLDER, after, object -> {
             CatalogState state = CatalogState.parse(object.name());
             return state == null || states.add(state);
         });
-        states.sort(null);
         return states;
     }
 
@@ -81,6 +84,18 @@ final class StoredStates {
     CatalogState publish(
             HistoryId history, @Nullable CatalogState base, List<Segment> newestFirst, long seq, long unixSeconds)
             throws IOException {
+        return publish(history, base, newestFirst, base == null ? newestFirst.size() : 1, seq, unixSeconds);
+    }
+
+    /** @param fresh the number of the newest segments among which are all that {@code base} lacks */
+    CatalogState publish(
+            HistoryId history,
+            @Nullable CatalogState base,
+            List<Segment> newestFirst,
+            int fresh,
+            long seq,
+            long unixSeconds)
+            throws IOException {
         int before = (base != null && base.history().equals(history) ? List.of(base) : listAll())
                 .stream()
                         .filter(one -> one.history().equals(history))
@@ -101,8 +116,7 @@ final class StoredStates {
             throw missing(base);
         }
         // If the put has hung for a day, prune has taken the new segment for the remains of a killed agent.
-        for (Segment segment :
-                newestFirst.subList(0, base == null ? newestFirst.size() : Math.min(1, newestFirst.size()))) {
+        for (Segment segment : newestFirst.subList(0, Math.min(fresh, newestFirst.size()))) {
             if (storage.info(segment.name()) == null) {
                 storage.withdraw(state.name());
                 throw missing(state);

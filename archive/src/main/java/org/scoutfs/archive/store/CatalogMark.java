@@ -172,6 +172,15 @@ public record CatalogMark(
                 || isAfter(last) && last.seq() <= confirmedSeq;
     }
 
+    /** Names a state that a purge has written, if it replaces the last one. */
+    public void purged(Volume volume, CatalogState purged) throws FsException {
+        CatalogMark _ = change(
+                volume,
+                now -> now == null || !purged.replaces(now.state)
+                        ? Objects.requireNonNullElse(now, this)
+                        : new CatalogMark(now.history, now.repair, now.writer, now.beat, purged));
+    }
+
     /** Begins a new history, unless another process has ended this one. */
     public void endHistory(Volume volume, Host host) throws FsException {
         boolean _ = begin(volume, this, null, host);

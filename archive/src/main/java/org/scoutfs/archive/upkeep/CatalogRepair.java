@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogCopier;
 import org.scoutfs.archive.catalog.CatalogState;
@@ -126,7 +127,8 @@ record CatalogRepair(ArchiveContext context, ArchiveStore store, Past past, long
     }
 
     private Set<CatalogState> lacking(Set<CatalogState> kept, List<CatalogState> own) throws FsException, IOException {
-        Set<CatalogState> lacking = new TreeSet<>(kept);
+        Set<CatalogState> lacking = new TreeSet<>(
+                CatalogState.current(Stream.concat(kept.stream(), own.stream()).toList()));
         own.forEach(lacking::remove);
         // A prune may have dropped states since the other stores were listed.
         ExpectedStates notes = new ExpectedStates().addOfVolume(CatalogMark.dropped(context.volume(), store), own);

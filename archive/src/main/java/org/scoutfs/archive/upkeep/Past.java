@@ -117,6 +117,7 @@ public final class Past {
             }
             store.check(Need.READ);
         }
+        stored.keySet().retainAll(Set.copyOf(CatalogState.current(stored.keySet())));
         missing = expected.missing(reached, stored.keySet());
         List<List<CatalogState>> histories = Catalog.histories(stored.keySet());
         histories.forEach(history -> findPlausible(history, now));
@@ -194,6 +195,11 @@ public final class Past {
     /** Returns a Unix time at which a state was not yet in any store, even if its agent's clock was ahead. */
     long before(CatalogState state) {
         return Math.min(state.unixSeconds(), stored.getOrDefault(state, 0L)) - 1;
+    }
+
+    /** Returns each state with the Unix time at which the first store got it. */
+    NavigableMap<CatalogState, Long> stored() {
+        return stored;
     }
 
     /** Returns the Unix time until which a state describes the volume. */

@@ -191,6 +191,19 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
         return !records.isEmpty() && records.stream().allMatch(record -> unusable.contains(record.store()));
     }
 
+    /** Returns whether the file's rule is known, and keeps it out of a store. */
+    public boolean isBarredFrom(long store) {
+        return !rule.includes(store) && !rule.lacksStore() && !rule.name().equals(Rule.UNKNOWN.name());
+    }
+
+    /** Returns the stores in use that have a copy of any version, although the rule allows none there. */
+    public Set<Long> misplaced() {
+        return ArchiveRecord.valid(facts).keySet().stream()
+                .map(ArchiveRecord::store)
+                .filter(store -> !unusable.contains(store) && isBarredFrom(store))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     public RuledFile ruled() {
         return new RuledFile(facts, rule);
     }

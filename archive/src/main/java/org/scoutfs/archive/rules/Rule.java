@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param stores the ids of the stores that get a copy; null for all stores
  * @param namesOneStore whether the administrator has written exactly one store, and so has chosen a single copy. A rule
  *     that has only one of its stores left does not
+ * @param minCopies the lasting copies that a file needs; 0 for as many as the volume's setting says
  * @param releases whether the files may be released at all
  * @param settleSeconds the settle time, or {@link #UNSET} for the volume's setting
  * @param releaseAfterSeconds the release age, {@link #UNSET} for the volume's setting, or {@link #NEVER}
@@ -21,6 +22,7 @@ public record Rule(
         String name,
         @Nullable Set<Long> stores,
         boolean namesOneStore,
+        int minCopies,
         boolean releases,
         long settleSeconds,
         long releaseAfterSeconds,
@@ -32,16 +34,16 @@ public record Rule(
     static final long NO_STORE = Long.MIN_VALUE;
 
     /** The rule for files that no other rule matches. */
-    public static final Rule DEFAULT = new Rule("default", null, false, true, UNSET, UNSET, Stub.NONE);
+    public static final Rule DEFAULT = new Rule("default", null, false, 0, true, UNSET, UNSET, Stub.NONE);
 
     /** The rule for a file whose own is not known, if no rule leaves out a store. The file is never released. */
-    public static final Rule UNKNOWN = new Rule("unknown", null, false, false, UNSET, UNSET, Stub.NONE);
+    public static final Rule UNKNOWN = new Rule("unknown", null, false, 0, false, UNSET, UNSET, Stub.NONE);
 
     /** The rule for a file whose own is not known, and may leave out any store. The file waits. */
-    static final Rule UNPLACED = new Rule("unknown", Set.of(NO_STORE), false, false, UNSET, UNSET, Stub.NONE);
+    static final Rule UNPLACED = new Rule("unknown", Set.of(NO_STORE), false, 0, false, UNSET, UNSET, Stub.NONE);
 
     /** The rule for a file with {@link GatewayFlags#NO_ARCHIVE}. */
-    static final Rule GATEWAY = new Rule("no-archive flag", Set.of(), false, false, UNSET, UNSET, Stub.NONE);
+    static final Rule GATEWAY = new Rule("no-archive flag", Set.of(), false, 0, false, UNSET, UNSET, Stub.NONE);
 
     public boolean archives() {
         return stores == null || !stores.isEmpty();
@@ -91,8 +93,17 @@ public record Rule(
         boolean one =
                 namesOneStore && (!other.archives() || other.namesOneStore && Objects.equals(stores, other.stores));
         boolean released = releases && !keepsOnline;
-        return Objects.equals(both, stores) && released == releases && one == namesOneStore
+        int needed = Math.max(minCopies, other.minCopies);
+        return Objects.equals(both, stores) && released == releases && one == namesOneStore && needed == minCopies
                 ? this
-                : new Rule(name + " + " + other.name, both, one, released, settleSeconds, releaseAfterSeconds, stub);
+                : new Rule(
+                        name + " + " + other.name,
+                        both,
+                        one,
+                        needed,
+                        released,
+                        settleSeconds,
+                        releaseAfterSeconds,
+                        stub);
     }
 }

@@ -117,7 +117,7 @@ public final class Rules {
         Rule rule = numbers.size() == 1 ? get(numbers.getFirst()) : combine(numbers);
         boolean hasUnreadNames = needsNames() && file.stat().nlink() > FileFacts.MAX_LINKS;
         return hasUnreadNames && mayBeStricter(rule)
-                ? new Rule(Rule.UNKNOWN.name(), rule.stores(), false, false, Rule.UNSET, Rule.UNSET, Stub.NONE)
+                ? new Rule(Rule.UNKNOWN.name(), rule.stores(), false, 0, false, Rule.UNSET, Rule.UNSET, Stub.NONE)
                 : rule;
     }
 

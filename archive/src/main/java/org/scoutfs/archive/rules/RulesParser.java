@@ -11,8 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.rules.PatternParser.Syntax;
+import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.common.value.PastedText;
 import org.scoutfs.common.value.TimeSpan;
+import org.scoutfs.error.Counted;
 import org.scoutfs.format.PinLimits;
 import org.tomlj.Toml;
 import org.tomlj.TomlParseError;
@@ -29,6 +31,7 @@ final class RulesParser {
             "owner",
             "project",
             "stores",
+            "copies",
             "settle",
             "release_after",
             "archive",
@@ -36,7 +39,8 @@ final class RulesParser {
             "stub",
             "stub_end");
     private static final List<String> RELEASE_KEYS = List.of("release_after", "stub", "stub_end");
-    private static final List<String> ARCHIVE_KEYS = List.of("stores", "settle", "release_after", "stub", "stub_end");
+    private static final List<String> ARCHIVE_KEYS =
+            List.of("stores", "copies", "settle", "release_after", "stub", "stub_end");
 
     private final StoredRules.Names names;
     private final Syntax syntax;
@@ -207,10 +211,24 @@ final class RulesParser {
                 PastedText.withPlainBlanks(table.text("name", number)),
                 archives ? stores(table) : Set.of(),
                 table.texts("stores").size() == 1,
+                copies(table),
                 archives && releases,
                 table.seconds("settle", Rule.UNSET, new TimeSpan()::convert),
                 never ? Rule.NEVER : table.seconds("release_after", Rule.UNSET, spans),
                 new Stub(table.size("stub", 0), table.size("stub_end", 0)));
+    }
+
+    private static int copies(RuleTable table) throws BadRulesException {
+        String text = PastedText.strip(table.text("copies", "0"));
+        int named = table.texts("stores").size();
+        int copies = text.matches("\\d{1,2}") ? Integer.parseInt(text) : 0;
+        if (table.has("copies") && (copies < 1 || copies > ArchiveSettings.MAX_STORES)) {
+            throw table.error("copies", "expected a number from 1 to " + ArchiveSettings.MAX_STORES);
+        }
+        if (named > 0 && copies > named) {
+            throw table.error("copies", "the rule names only " + Counted.of(named, "store"));
+        }
+        return copies;
     }
 
     private @Nullable Set<Long> stores(RuleTable table) throws BadRulesException {

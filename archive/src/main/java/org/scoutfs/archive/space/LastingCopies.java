@@ -95,7 +95,8 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
         return Objects.requireNonNullElse(rule.stores(), all);
     }
 
-    private long needed(Rule rule) {
+    /** Returns how many lasting copies the files of a rule need. */
+    public long needed(Rule rule) {
         return needed(rule, stores.settings().value(Setting.MIN_COPIES));
     }
 
@@ -107,11 +108,14 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
     /** A rule that has only one of its stores left is no decision for one copy. */
     private static long needed(Rule rule, long setting) {
         Set<Long> named = rule.stores();
+        if (rule.minCopies() > 0) {
+            return rule.minCopies();
+        }
         return named == null ? setting : Math.min(setting, rule.namesOneStore() ? 1 : Math.max(2, named.size()));
     }
 
     /** Returns how many lasting copies the stores with these ids give. */
-    private int count(Collection<Long> ids) {
+    public int count(Collection<Long> ids) {
         return (int) ids.stream()
                 .map(stores::domain)
                 .filter(domain -> !domain.equals(FailureDomain.MEMORY))
@@ -124,7 +128,10 @@ public record LastingCopies(StoreSet stores, Set<Long> all) {
                 "a release needs " + Counted.of(needed(rule), "lasting copy", "lasting copies") + ", but " + why
                         + (count == 0
                                 ? ""
-                                : ", or accept fewer with 'scoutfs archive settings --min-copies " + count + "'"),
+                                : rule.minCopies() > 0
+                                        ? ", or let the rule ask for fewer"
+                                        : ", or accept fewer with 'scoutfs archive settings --min-copies " + count
+                                                + "'"),
                 Map.of());
     }
 

@@ -79,10 +79,10 @@ class RuledFilesTest {
                     + "[[rule]];name = 'both';path = '/both';archive = false;release = false");
 
             assertThat(rule(create("/keep/a", "/soon/a")))
-                    .isEqualTo(new Rule("soon + keep", null, false, false, Rule.UNSET, 0, Stub.NONE));
+                    .isEqualTo(new Rule("soon + keep", null, false, 0, false, Rule.UNSET, 0, Stub.NONE));
             assertThat(rule(create("/keep/b", "/tape/b")))
                     .isEqualTo(new Rule(
-                            "tape + keep", Set.of(TAPE, DISK), false, false, Rule.UNSET, Rule.UNSET, Stub.NONE));
+                            "tape + keep", Set.of(TAPE, DISK), false, 0, false, Rule.UNSET, Rule.UNSET, Stub.NONE));
             assertThat(rule(create("/both/c", "/soon/c")).releases()).isFalse();
             assertThat(rule(create("/tmp/d", "/d"))).isEqualTo(Rule.DEFAULT);
 

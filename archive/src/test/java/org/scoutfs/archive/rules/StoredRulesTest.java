@@ -109,9 +109,9 @@ class StoredRulesTest {
 
         assertThat(rules.all())
                 .containsExactly(
-                        new Rule("scratch", Set.of(), false, false, Rule.UNSET, Rule.UNSET, Stub.NONE),
-                        new Rule("videos", Set.of(-7L), true, true, 3600, 7 * 86400, new Stub(1 << 20, 0)),
-                        new Rule("rule 3", null, false, false, Rule.UNSET, Rule.UNSET, Stub.NONE));
+                        new Rule("scratch", Set.of(), false, 0, false, Rule.UNSET, Rule.UNSET, Stub.NONE),
+                        new Rule("videos", Set.of(-7L), true, 0, true, 3600, 7 * 86400, new Stub(1 << 20, 0)),
+                        new Rule("rule 3", null, false, 0, false, Rule.UNSET, Rule.UNSET, Stub.NONE));
         assertThat(rules.pins()).isEqualTo(new PinLimits(1L << 40, 14 * 86400)).isEqualTo(PinLimits.parse(value));
     }
 

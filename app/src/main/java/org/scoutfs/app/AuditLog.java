@@ -1,6 +1,5 @@
 package org.scoutfs.app;
 
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,11 +8,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.scoutfs.archive.backend.AgeKey;
 import org.scoutfs.common.command.EmptyWords;
+import org.scoutfs.common.system.Users;
 import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.libc.Accounts;
 import org.scoutfs.libc.CFunction;
 import org.scoutfs.libc.NameText;
-import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -29,7 +28,6 @@ final class AuditLog {
 
     private static final int LOG_PID = 1;
     private static final int MAX_COMMAND_CHARS = 1500;
-    private static final String NO_LOGIN = "4294967295";
 
     private static final Set<String> ALWAYS = Set.of(
             "mkfs",
@@ -50,6 +48,7 @@ final class AuditLog {
             "quota-wipe",
             "quota-restore",
             "archive prune",
+            "archive purge",
             "archive restore",
             "archive rollback",
             "archive store add",
@@ -120,14 +119,9 @@ final class AuditLog {
         return line.length() > MAX_COMMAND_CHARS ? line.substring(0, MAX_COMMAND_CHARS) + " ..." : line;
     }
 
-    /** The kernel keeps the user who has logged in across su and sudo. Services have none. */
     private static String loginUser() {
-        try {
-            String uid = ProcessFiles.PROC.read(ProcessFiles.SELF, "loginuid").strip();
-            return uid.equals(NO_LOGIN) ? "none" : Accounts.USERS.name(Integer.parseUnsignedInt(uid));
-        } catch (IOException e) {
-            return "unknown";
-        }
+        long uid = Users.loggedIn();
+        return uid < 0 ? "none" : Accounts.USERS.name((int) uid);
     }
 
     private static void send(String text) {

@@ -26,6 +26,7 @@ public final class AgentLog {
     private final boolean terminal;
     private final LiveLine live;
     private final AgentTroubles troubles = new AgentTroubles();
+    private final PendingEvents events = new PendingEvents();
     private final Map<AgentCount, LongAdder> counts = new EnumMap<>(AgentCount.class);
     private final Map<Long, Long> archivedBytes = new ConcurrentHashMap<>();
 
@@ -63,6 +64,10 @@ public final class AgentLog {
     /** Returns the problems that currently keep the agent from its work. */
     public AgentTroubles troubles() {
         return troubles;
+    }
+
+    public PendingEvents events() {
+        return events;
     }
 
     public void count(AgentCount which, long more) {

@@ -25,6 +25,8 @@ public enum ArchiveTrouble {
     UNVERIFIED,
     /** No prune has got to its end for too long. This is detected in the same way. */
     UNPRUNED,
+    /** The store will soon be full. This is detected in the same way. */
+    NEARLY_FULL,
     /** Files wait for a cartridge that is not in the library, or cannot be loaded. */
     TAPE,
     /**

@@ -9,6 +9,7 @@ import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.Trend;
 
 /** Makes the reports of agents and the progress of stores for tests. */
 public final class TestStatus {
@@ -60,7 +61,8 @@ public final class TestStatus {
             ArchiveStore.@Nullable Space space) {
         ArchiveProgress.Reports reports =
                 new ArchiveProgress.Reports(0, List.of(report(0, true, false).with(0, rates)), List.of());
-        return new ArchiveProgress(store, fsid, agent, troubles, reports, null, PruneState.NONE, false, space);
+        return new ArchiveProgress(
+                store, fsid, agent, troubles, reports, null, PruneState.NONE, false, space, Trend.NONE);
     }
 
     /** Returns a line {@code KIND_problem TEXT} for each named trouble of an agent. */

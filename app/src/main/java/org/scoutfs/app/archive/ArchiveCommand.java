@@ -35,7 +35,10 @@ import picocli.CommandLine.Command;
             RollbackCommand.class,
             RequestsCommand.class,
             RestoreCommand.class,
-            PruneCommand.class
+            PruneCommand.class,
+            ReportCommand.class,
+            JournalCommand.class,
+            PurgeCommand.class
         })
 public final class ArchiveCommand extends CommandWithHelp implements Runnable {
     @Override

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.hosts.Journal;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.HeaderKeeper;
@@ -28,13 +29,17 @@ import org.scoutfs.common.command.EmptyWords;
 import org.scoutfs.common.command.Failures;
 import org.scoutfs.common.command.HelpLayout;
 import org.scoutfs.common.ioctl.VolumePath;
+import org.scoutfs.common.system.Users;
+import org.scoutfs.common.value.PastedText;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.fuse.mount.MountTable;
 import org.scoutfs.host.Host;
+import org.scoutfs.libc.Accounts;
 import org.scoutfs.libc.NameText;
+import org.scoutfs.libc.ShownText;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -132,6 +137,7 @@ public final class ArchiveTarget {
 
         @Override
         public void close() throws FsException {
+            new Journal(volume, stores, log).write();
             stores.close();
             volume.close();
         }
@@ -175,7 +181,7 @@ public final class ArchiveTarget {
                     Ownership.requireReader(volume, mountPath(), store);
                 }
             }
-            return new Opened(volume, set, log());
+            return new Opened(volume, set, ofCaller(log()));
         } catch (FsException | IOException | RuntimeException e) {
             try (volume;
                     StoreSet _ = set) {
@@ -296,6 +302,46 @@ public final class ArchiveTarget {
 
     AgentLog log() {
         return log(spec);
+    }
+
+    /** Makes whoever runs this command the cause of all events in a log. */
+    static AgentLog ofCaller(AgentLog log) {
+        long loggedIn = Users.loggedIn();
+        log.events().user = loggedIn >= 0 ? loggedIn : Integer.toUnsignedLong(MountCalls.geteuid());
+        return log;
+    }
+
+    /** Returns the path from the root of its volume of a path that need not exist; the empty text for the root. */
+    static String inVolume(String given, boolean follows) throws FsException, IOException {
+        Path path = UserPath.absolute(given, follows);
+        MountTable.Entry mount = MountTable.read().around(path);
+        if (mount == null || !mount.type().endsWith("scoutfs")) {
+            throw new FsException(Errno.EINVAL, "'" + given + "' is not on a mounted ScoutFS volume");
+        }
+        Path inside = NameText.path(mount.root())
+                .resolve(mount.directory().relativize(path))
+                .normalize();
+        return inside.getNameCount() == 0 ? "" : NameText.of(inside);
+    }
+
+    /** Throws unless a path that need not exist is on the volume that {@code -p} names. */
+    void requireOnVolume(String given, Volume opened) throws FsException {
+        String around = volumeAround(NameText.path(given).toAbsolutePath());
+        try (Volume other = new MountedVolume(Objects.requireNonNullElse(around, given))) {
+            if (other.fsid() != opened.fsid()) {
+                throw new FsException(Errno.EXDEV, "'" + given + "' is not on the volume at " + mountPath());
+            }
+        }
+    }
+
+    /** Returns the uid of a name or a number, as it was typed. */
+    static long uid(CommandLine command, String user) {
+        Integer uid = Accounts.USERS.id(PastedText.strip(user));
+        if (uid == null) {
+            throw new ParameterException(
+                    command, "there is no user '" + ShownText.of(user) + "': give the number of one who has left");
+        }
+        return Integer.toUnsignedLong(uid);
     }
 
     /** Returns a log that writes to a command's standard output and standard error. */

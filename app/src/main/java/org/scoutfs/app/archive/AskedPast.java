@@ -14,6 +14,7 @@ import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.archive.past.DeletedFile;
 import org.scoutfs.archive.past.EarlierFile;
+import org.scoutfs.archive.past.FileChanges;
 import org.scoutfs.archive.past.HistoryQuestions;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.past.HistoryQuestions.Page;
@@ -40,6 +41,16 @@ final class AskedPast implements Past {
     @Override
     public boolean log(List<byte[]> names, Consumer<PathHistory.Moment> to) throws FsException, IOException {
         return agent.log(names, to);
+    }
+
+    @Override
+    public void changes(List<byte[]> names, Consumer<FileChanges> to) throws FsException, IOException {
+        agent.changes(names, to);
+    }
+
+    @Override
+    public void restored(List<byte[]> names, long owner, long bytes, String detail) throws FsException, IOException {
+        agent.restored(names, bytes);
     }
 
     @Override

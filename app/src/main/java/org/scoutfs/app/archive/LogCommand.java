@@ -1,7 +1,18 @@
 package org.scoutfs.app.archive;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.scoutfs.archive.LocalTimes;
+import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.past.FileChanges;
+import org.scoutfs.archive.past.Past;
 import org.scoutfs.common.output.FieldSink;
 import org.scoutfs.common.output.ListingCommand;
 import org.scoutfs.common.output.Output;
@@ -10,6 +21,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.fs.Modes;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,6 +41,9 @@ import picocli.CommandLine.Mixin;
                     + " last change of contents, and whether the contents are in the store: archived, not"
                     + " archived, or an interim copy of a file that was in use. With several paths, each line"
                     + " begins with its path.",
+            "",
+            "For a directory, further lines count the files below it that were changed, removed or added. A moved file"
+                    + " counts as both. Give the time after 'since' to 'scoutfs archive rollback' to undo such a line.",
             "",
             "Examples:",
             "  scoutfs archive log report.tar",
@@ -68,7 +83,8 @@ final class LogCommand extends ListingCommand {
         UserPath path;
         try {
             path = pasts.resolve(given, false);
-            if (path.ask((past, names) -> past.log(names, moment -> rows.accept(new LogRow(moment))))) {
+            boolean isDirectory = Files.isDirectory(path.path(), LinkOption.NOFOLLOW_LINKS);
+            if (path.ask((past, names) -> log(past, names, isDirectory, rows))) {
                 return;
             }
         } catch (FsException | IOException e) {
@@ -76,6 +92,56 @@ final class LogCommand extends ListingCommand {
         }
         String missing = path.isReadDirectly() ? "no state in the catalog has" : "the archive has no file of yours at";
         throw new FsException(Errno.ENOENT, path.withHiddenPast(missing + " '" + given + "'"));
+    }
+
+    /** Returns whether the past has anything of the path. A user may have files in the directory of another. */
+    private static boolean log(Past past, List<byte[]> names, boolean isDirectory, Consumer<Row> rows)
+            throws FsException, IOException {
+        List<PathHistory.Moment> moments = new ArrayList<>();
+        NavigableMap<Long, FileChanges> changes = new TreeMap<>();
+        try {
+            past.log(names, moments::add);
+            if (isDirectory
+                    || moments.stream()
+                            .anyMatch(moment ->
+                                    Modes.isDirectory(moment.inode().item().mode()))) {
+                past.changes(names, some -> changes.merge(some.unixSeconds(), some, FileChanges::plus));
+            }
+            return !moments.isEmpty() || !changes.isEmpty();
+        } finally {
+            // A damaged catalog still shows its sound part.
+            for (PathHistory.Moment moment : moments) {
+                while (!changes.isEmpty() && changes.firstKey() < moment.state().unixSeconds()) {
+                    rows.accept(new ChangesRow(changes.pollFirstEntry().getValue()));
+                }
+                rows.accept(new LogRow(moment));
+            }
+            changes.values().forEach(some -> rows.accept(new ChangesRow(some)));
+        }
+    }
+
+    private record ChangesRow(FileChanges files) implements Row {
+        @Override
+        public String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "%s  files: %,d changed, %,d removed, %,d added since %s\n",
+                    LocalTimes.text(files.unixSeconds()),
+                    files.changed(),
+                    files.removed(),
+                    files.added(),
+                    LocalTimes.text(files.sinceSeconds()));
+        }
+
+        @Override
+        public void fields(FieldSink to) {
+            to.signed("time", files.unixSeconds());
+            to.text("change", "files");
+            to.signed("since", files.sinceSeconds());
+            to.unsigned("changed", files.changed());
+            to.unsigned("removed", files.removed());
+            to.unsigned("added", files.added());
+        }
     }
 
     private record NamedRow(String path, Row row) implements Row {

@@ -67,6 +67,18 @@ public final class Moment implements ITypeConverter<Moment.At> {
         return parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
     }
 
+    /** Parses the start of a period, for which a date alone means the beginning of that day. */
+    static final class Since implements ITypeConverter<At> {
+        @Override
+        public At convert(String text) {
+            At end = new Moment().convert(text);
+            String words = PastedText.withPlainBlanks(text).strip().toUpperCase(Locale.ROOT);
+            return end.ago || words.startsWith("@") || TIME.matcher(words).find()
+                    ? end
+                    : new Moment().convert(text + " 0:00");
+        }
+    }
+
     /**
      * Parses a point in time.
      *

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.FuseAccess;
+import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.past.Catalogs;
 import org.scoutfs.archive.past.Past;
@@ -55,6 +56,7 @@ final class PastPaths implements AutoCloseable {
     private final @Nullable String namedVolume;
     private final @Nullable RestoreSources sources;
     private final Consumer<String> remarks;
+    private final AgentLog log;
     private final MountTable mounts;
 
     /** The pasts that this process reads itself, by mount point. The empty text stands for a lost volume. */
@@ -68,6 +70,7 @@ final class PastPaths implements AutoCloseable {
         this.stores = target.stores();
         this.namedVolume = command.getParseResult().matchedOptionValue("--path", null);
         this.sources = sources;
+        this.log = ArchiveTarget.ofCaller(target.log());
         this.mounts = MountTable.read();
         Set<String> said = new HashSet<>();
         this.remarks = text -> {
@@ -143,7 +146,7 @@ final class PastPaths implements AutoCloseable {
 
     private Past open(ArchiveSettings settings, @Nullable Volume volume) throws FsException, IOException {
         if (sources == null) {
-            return new WholePast(catalogs(settings), StoreSet.of(List.of(), host), volume, remarks);
+            return new WholePast(catalogs(settings), StoreSet.of(List.of(), host), volume, log, remarks);
         }
         RestoreSources.Opened found = sources.open(stores, settings, host, remarks);
         StoreSet set = found.stores();
@@ -154,7 +157,9 @@ final class PastPaths implements AutoCloseable {
         // A store that was not named may hold the states of another volume.
         List<Long> fsids = found.namedFsids();
         Catalogs catalogs = Catalogs.of(set, store -> fsids.isEmpty() || fsids.contains(store.fsid()), remarks);
-        return new WholePast(catalogs, set, volume, remarks);
+        WholePast past = new WholePast(catalogs, set, volume, log, remarks);
+        opened.push(past::writeJournal);
+        return past;
     }
 
     /** Opens the catalogs of the named stores, or else of the volume's, but not the places of their contents. */

@@ -99,6 +99,13 @@ final class PolicyOptions {
                             + " that off. Default: 1y.")
     private @Nullable Long verifyMaxAge;
 
+    @Option(
+            names = "--keep-journal",
+            paramLabel = "TIME",
+            converter = TimeSpan.Unambiguous.class,
+            description = "Keep the events of the journal for this long. Prune deletes earlier days. Default: 400d.")
+    private @Nullable Long keepJournal;
+
     /** Returns the settings that a command was given. Each has an option of its name. */
     static Map<Setting, Long> given(CommandLine command) {
         Map<Setting, Long> given = new EnumMap<>(Setting.class);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.bulk.RestoreMode;
 import org.scoutfs.app.bulk.RestoringCommand;
+import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.past.Past;
 import org.scoutfs.error.FsException;
 import picocli.CommandLine.Command;
@@ -54,10 +55,14 @@ final class RollbackCommand extends RestoringCommand {
             }
             path.find(Moment.seconds(to), Past.Purpose.ROLL_BACK, found -> {
                 showState(given, found.state());
-                restore(
+                long bytes = restore(
                         path.destination(found, null),
                         new RestoreMode(true, true, isDryRun(), aside, 0),
                         paths.clock());
+                path.noteRestored(
+                        found,
+                        bytes,
+                        "rollback to " + LocalTimes.text(found.state().unixSeconds()));
             });
         } catch (FsException e) {
             throw UserPath.failure(given, e);

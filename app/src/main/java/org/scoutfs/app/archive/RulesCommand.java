@@ -63,7 +63,8 @@ import picocli.CommandLine.ParameterException;
             "  min_size, max_size         such as \"10M\"",
             "  owner, project             one, or a list",
             "  stores = [\"cold\"]          only these stores get a copy",
-            "  settle = \"1h\"              as the setting settle, also for small files",
+            "  copies = 3                 needed before a release, in place of min-copies",
+            "  settle =  \"1h\"              as the setting settle, also for small files",
             "  release_after = \"7d\"       or \"never\": then only for space or on request",
             "  archive = false            no copy, and no release",
             "  release = false            never released",
@@ -165,6 +166,10 @@ final class RulesCommand extends CommandWithHelp implements Callable<Integer> {
             newCheck().check(rules).forEach(warning -> err().println("rules: " + name + ", " + warning));
             if (!dryRun) {
                 StoredRules.write(volume, value);
+                try (VolumeStores stores = new VolumeStores(
+                        mount.get(), host, ArchiveTarget.log(commandLine().getCommandSpec()))) {
+                    stores.note(Counted.of(rules.all().size(), "rule") + " set");
+                }
             }
             out().println(Counted.of(rules.all().size(), "rule") + (dryRun ? " would be set" : " set"));
             return dryRun ? preview(volume, rules, settings) : 0;

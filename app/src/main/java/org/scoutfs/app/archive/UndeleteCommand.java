@@ -174,10 +174,11 @@ final class UndeleteCommand extends RestoringCommand {
                     + "' exists; for an earlier version see 'scoutfs archive log', and use --at with --into");
         }
         long mark = directory ? found.state().unixSeconds() : 0;
-        restore(
+        long bytes = restore(
                 path.destination(found, into),
                 new RestoreMode(false, path.isReadDirectly(), isDryRun(), null, mark),
                 clock);
+        path.noteRestored(found, bytes, into == null ? "" : "into another directory");
         if (!directory || isStopped() || isDryRun()) {
             return;
         }

@@ -70,6 +70,20 @@ record UserPath(
 
     /** @param follows whether a symbolic link to a directory is followed in the last name too */
     static UserPath of(String given, boolean follows, AgentQuestions questions) throws FsException, IOException {
+        Path whole = absolute(given, follows);
+        return new UserPath(given, whole, existingParent(whole), questions, null);
+    }
+
+    private static Path existingParent(Path path) {
+        Path above = Objects.requireNonNullElse(path.getParent(), path);
+        while (!Files.isDirectory(above)) {
+            above = Objects.requireNonNull(above.getParent());
+        }
+        return above;
+    }
+
+    /** Returns a path as {@link #path} has it. */
+    static Path absolute(String given, boolean follows) throws FsException, IOException {
         if (given.isEmpty() || given.indexOf(0) >= 0) {
             throw new FsException(Errno.EINVAL, "a path is empty or has a NUL byte");
         }
@@ -78,20 +92,15 @@ record UserPath(
         if ((follows || isDots(path)) && Files.isDirectory(path)) {
             path = path.toRealPath();
         }
-        Path above = Objects.requireNonNullElse(path.getParent(), path);
-        while (!Files.isDirectory(above)) {
-            above = Objects.requireNonNull(above.getParent());
-        }
-        Path existing = above.toRealPath();
-        Path whole = existing;
+        Path above = existingParent(path);
+        Path whole = above.toRealPath();
         for (int i = above.getNameCount(); i < path.getNameCount(); i++) {
             if (NameText.of(path.getName(i)).equals("..")) {
                 throw new FsException(Errno.ENOENT, "'..' follows a directory that is gone: name the path without it");
             }
             whole = whole.resolve(path.getName(i)).normalize();
         }
-        Path parent = whole.equals(existing) ? Objects.requireNonNullElse(whole.getParent(), whole) : existing;
-        return new UserPath(given, whole, parent, questions, null);
+        return whole;
     }
 
     static UserPath ofLostVolume(String given, Past past, AgentQuestions questions) {
@@ -154,6 +163,21 @@ record UserPath(
             throw failure;
         }
         return false;
+    }
+
+    /** Notes in the journal that this path was restored. The files are there even if that fails. */
+    void noteRestored(Past.Found found, long bytes, String detail) {
+        try {
+            long owner = Integer.toUnsignedLong(
+                    found.way().getLast().listed().inode().item().uid());
+            boolean _ = bytes >= 0
+                    && ask((past, names) -> {
+                        past.restored(names, owner, bytes, detail);
+                        return true;
+                    });
+        } catch (FsException | IOException e) {
+            // The agent has ended since it gave the last file.
+        }
     }
 
     /** Finds the path as {@link Past#find} does. What was found can only be read during {@code use}. */

@@ -5,8 +5,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Event;
+import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.archive.backend.StorageOptions;
 import org.scoutfs.archive.backend.s3.S3Options;
+import org.scoutfs.archive.hosts.Journal;
 import org.scoutfs.archive.past.Handover;
 import org.scoutfs.archive.rules.Rule;
 import org.scoutfs.archive.space.LastingCopies;
@@ -14,6 +17,7 @@ import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.Ownership;
+import org.scoutfs.archive.store.Setting;
 import org.scoutfs.archive.store.Storages;
 import org.scoutfs.archive.store.StoreOpener;
 import org.scoutfs.archive.store.StoreSet;
@@ -52,7 +56,7 @@ final class VolumeStores implements AutoCloseable {
         }
         this.path = path;
         this.host = host;
-        this.log = log;
+        this.log = ArchiveTarget.ofCaller(log);
         this.volume = MountedVolume.supported(path);
     }
 
@@ -182,9 +186,11 @@ final class VolumeStores implements AutoCloseable {
 
     /** Changes the settings in the volume, writes them to the stores, and says if no file can be released now. */
     ArchiveSettings change(ArchiveSettings.Change change) throws FsException, IOException {
+        ArchiveSettings before = settings();
         ArchiveSettings changed = ArchiveSettings.change(volume, host.clock(), change);
         try (StoreSet stores = open(path, host, changed, PUBLISH_NANOS)) {
             publish(stores);
+            noteChanges(new Journal(volume, stores, log), before, changed);
             LastingCopies.Shortage shortage = new LastingCopies(stores, stores.wanted(volume)).shortage(Rule.DEFAULT);
             if (shortage != null
                     && stores.missing().isEmpty()
@@ -193,6 +199,41 @@ final class VolumeStores implements AutoCloseable {
             }
         }
         return changed;
+    }
+
+    private static void noteChanges(Journal journal, ArchiveSettings before, ArchiveSettings after) {
+        for (Setting setting : Setting.values()) {
+            if (before.value(setting) != after.value(setting)) {
+                String from = SettingValues.text(setting, before.value(setting));
+                String to = SettingValues.text(setting, after.value(setting));
+                journal.note(Event.Kind.POLICY, 0, 0, setting.word() + " from " + from + " to " + to);
+            }
+        }
+        for (KnownStore store : after.stores()) {
+            KnownStore was = before.store(store.id());
+            if (!store.equals(was)) {
+                String what = was == null
+                        ? "added"
+                        : was.state() == store.state()
+                                ? "changed"
+                                : store.state().word();
+                journal.note(
+                        Event.Kind.POLICY,
+                        store.id(),
+                        0,
+                        "store " + what + ", at " + StorageKinds.withoutOptions(store.place()));
+            }
+        }
+        journal.write();
+    }
+
+    /** Notes in the journal a change of the policy that is not one of the settings. */
+    void note(String change) throws FsException, IOException {
+        try (StoreSet stores = open(path, host, settings(), PUBLISH_NANOS)) {
+            Journal journal = new Journal(volume, stores, log);
+            journal.note(Event.Kind.POLICY, 0, 0, change);
+            journal.write();
+        }
     }
 
     /** Writes the settings of the volume to its stores. That may take minutes if a store hangs. */

@@ -67,6 +67,11 @@ final class BatchReport implements Row {
         }
     }
 
+    /** Returns the size of the files that were made; -1 if there are none. */
+    synchronized long copiedBytes() {
+        return copied == 0 ? -1 : bytes;
+    }
+
     /** How many batches had an entry that failed. */
     synchronized long failedBatches() {
         return failedBatches;

@@ -44,8 +44,8 @@ public abstract class RestoringCommand extends BulkCommand {
         restoreAll();
     }
 
-    /** Restores one file or directory, and reports the result. */
-    protected final void restore(Destination to, RestoreMode mode, HostClock clock) throws FsException {
+    /** Restores one file or directory, and reports the result. Returns the bytes written, or -1 if no file was. */
+    protected final long restore(Destination to, RestoreMode mode, HostClock clock) throws FsException {
         String path = to.top();
         long keptBefore = kept;
         long failedBefore = failures();
@@ -69,6 +69,7 @@ public abstract class RestoringCommand extends BulkCommand {
                 to.unsigned("kept", kept - keptBefore);
             }
         });
+        return mode.dryRun() ? -1 : made.copiedBytes();
     }
 
     /** Says which state a path is restored from. */

@@ -346,6 +346,12 @@ public enum Alert {
             "mount the store if it is not mounted; enlarge it or run 'scoutfs archive prune -p MOUNT --now' if it is"
                     + " full. The agent tries again by itself, and the warning ends about a minute after the repair",
             "'scoutfs status' has the reason."),
+    ARCHIVE_STORE_LOW(
+            Severity.WARNING,
+            "the store will soon be full",
+            "enlarge it, or shorten keep-past. 'scoutfs archive report -p MOUNT' shows whose files it has",
+            "Less than a twentieth of its file system is free, or its growth in the last month would fill it within 30"
+                    + " days. A bucket does not tell its quota, so this alert cannot come for it."),
     ARCHIVE_STORE_UNADOPTED(
             Severity.WARNING,
             "the store has missed a restore, and gets no copies",

@@ -431,11 +431,13 @@ public record Problem(String alert, boolean urgent, String where, String what, S
             case DAMAGED -> Alert.ARCHIVE_COPIES_DAMAGED;
             case UNVERIFIED -> Alert.ARCHIVE_UNVERIFIED;
             case UNPRUNED -> Alert.ARCHIVE_UNPRUNED;
+            case NEARLY_FULL -> Alert.ARCHIVE_STORE_LOW;
             case RELEASING -> Alert.RELEASES_REFUSED;
             case UNADOPTED -> Alert.ARCHIVE_STORE_UNADOPTED;
         };
         // These are found in the store itself, and are about no file.
         return trouble == ArchiveTrouble.EXPOSED
+                        || trouble == ArchiveTrouble.NEARLY_FULL
                         || trouble == ArchiveTrouble.UNVERIFIED
                         || trouble == ArchiveTrouble.UNADOPTED
                 ? alert.problem(where, reason)

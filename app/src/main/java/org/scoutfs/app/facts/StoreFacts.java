@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import org.scoutfs.archive.store.AgentStatus;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.Trend;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.TapeProgress;
 import org.scoutfs.archive.upkeep.StoreMarks;
@@ -187,6 +189,27 @@ public record StoreFacts(
         });
     }
 
+    public Trend trend() {
+        ArchiveProgress known = progress.orNull();
+        return known == null ? Trend.NONE : known.trend();
+    }
+
+    /** Returns what the store held at the last report. */
+    public Fact<Long> holdsBytes() {
+        return progress.flatMap(known -> {
+            Trend.Point last = known.trend().last();
+            return last == null
+                    ? Fact.unavailable("what it holds is known after the first upkeep, or 'scoutfs archive report'")
+                    : new Fact.Known<>(last.holdsBytes());
+        });
+    }
+
+    /** Returns null unless the store is known to grow, and to have an end. */
+    public @Nullable Long daysUntilFull() {
+        ArchiveStore.Space space = space().orNull();
+        return space == null ? null : trend().daysUntilFull(Trend.Point::holdsBytes, space.roomBytes());
+    }
+
     /** Returns the Unix time at which the last complete verification began; 0 if there was none. */
     public Fact<Long> verifiedSeconds() {
         return progress.flatMap(known -> {
@@ -312,6 +335,8 @@ public record StoreFacts(
             to.unsigned("size_bytes", space.sizeBytes());
             to.unsigned("room_bytes", space.roomBytes());
         });
+        holdsBytes().ifKnown(bytes -> to.unsigned("holds_bytes", bytes));
+        Optional.ofNullable(daysUntilFull()).ifPresent(days -> to.unsigned("days_until_full", days));
         verifiedSeconds().ifKnown(seconds -> to.unsigned("verified", seconds));
         progress.map(ArchiveProgress::pruned).ifKnown(pruned -> {
             PruneState.Condemned condemned = pruned.condemned();

@@ -17,7 +17,6 @@ import org.scoutfs.archive.agent.ArchiveProgress;
 import org.scoutfs.archive.agent.StrandedFiles;
 import org.scoutfs.archive.backend.StorageKinds;
 import org.scoutfs.archive.store.KnownStore;
-import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.tape.LibraryReport;
 import org.scoutfs.archive.tape.TapeProgress;
 import org.scoutfs.common.output.Amounts;
@@ -35,7 +34,7 @@ import org.scoutfs.libc.ShownText;
  */
 public record StoreTable(String mountPoint, List<List<String>> rows, List<String> notes) {
     public static final List<String> HEADINGS =
-            List.of("Store", "State", "Not archived", "Agent", "Size", "Room", "Verified", "Reached by", "Place");
+            List.of("Store", "State", "Not archived", "Agent", "Holds", "Room", "Verified", "Reached by", "Place");
 
     public static final String UNKNOWN = "not known";
 
@@ -67,7 +66,7 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
         for (Fact<String> cell : List.of(
                 store.backlogText(),
                 agent(store),
-                size(store),
+                holds(store),
                 room(store),
                 store.verifiedSeconds().map(time -> time == 0 ? "never" : ago(time, now)),
                 hosts(store))) {
@@ -84,6 +83,10 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
                 oldest(store, now),
                 store.coldText(now),
                 store.condemnedText(),
+                store.daysUntilFull() == null
+                        ? ""
+                        : "it is full in about " + Counted.of(Objects.requireNonNull(store.daysUntilFull()), "day")
+                                + " if it grows as in the last month",
                 Objects.requireNonNullElse(
                         store.progress()
                                 .map(known -> known.reports().catalog().progress())
@@ -124,18 +127,12 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
                         : host.isEmpty() ? "running" : "on " + host);
     }
 
-    /** A store without a file system has no fixed size, so the cell says what is known to be in it. */
-    private static Fact<String> size(StoreFacts store) {
-        return store.progress().flatMap(progress -> {
-            if (TapeProgress.of(progress) != null) {
-                return library(progress)
-                        .map(library -> Amounts.bytes(library.counts().bytes()) + " written");
-            }
-            VerifyState.Round round = StoreFacts.lastRound(progress);
-            return progress.space() == null && round != null
-                    ? new Fact.Known<>(Amounts.bytes(round.bytes()) + " verified")
-                    : store.space().map(space -> Amounts.bytes(space.sizeBytes()));
-        });
+    private static Fact<String> holds(StoreFacts store) {
+        return store.progress()
+                .flatMap(progress -> TapeProgress.of(progress) != null
+                        ? library(progress)
+                                .map(library -> Amounts.bytes(library.counts().bytes()))
+                        : store.holdsBytes().map(Amounts::bytes));
     }
 
     private static Fact<String> room(StoreFacts store) {

@@ -133,6 +133,7 @@ final class StatusPage {
         ArchiveFigures archive = volume.archive();
         if (archive != null) {
             contents(archive, volume.waiters());
+            TrendCharts.draw(page, archive, overview.seconds());
         }
         mounts(volume);
         page.add("</section>");

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.lang.foreign.MemorySegment;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -26,6 +27,7 @@ import org.scoutfs.app.bulk.Destination;
 import org.scoutfs.app.bulk.RestoreMode;
 import org.scoutfs.app.bulk.RestoringCommand;
 import org.scoutfs.archive.AdjustableClock;
+import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.TestContexts;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.backend.ColdObjectException;
@@ -292,7 +294,12 @@ class UndeleteFromStoreTest {
 
     private static List<EarlierFile> find(List<ArchiveStore> stores, String... names) throws FsException {
         StoreSet set = setOf(stores);
-        return new WholePast(Catalogs.of(set, _ -> {}), set, null, _ -> {})
+        return new WholePast(
+                        Catalogs.of(set, _ -> {}),
+                        set,
+                        null,
+                        new AgentLog(new PrintWriter(Writer.nullWriter()), new PrintWriter(Writer.nullWriter()), false),
+                        _ -> {})
                 .find(Arrays.stream(names).map(NameText::encode).toList(), null, Past.Purpose.UNDELETE)
                 .way();
     }

@@ -24,6 +24,7 @@ import org.scoutfs.archive.hosts.StoreView;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.Trend;
 import org.scoutfs.archive.upkeep.ProtectionCheck;
 import org.scoutfs.archive.upkeep.StoreMarks;
 import org.scoutfs.common.mounts.MountFacts;
@@ -87,7 +88,8 @@ class StoresTest {
                     null,
                     PruneState.NONE,
                     false,
-                    null);
+                    null,
+                    Trend.NONE);
         }
 
         @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -36,7 +37,7 @@ import org.scoutfs.host.HostClock;
 
 /** An agent's work on one mount with one set of stores. The session puts the parts together, and starts their loops. */
 final class AgentSession implements AutoCloseable {
-    private static final long SUMMARY_MS = 60_000;
+    private static final long NAMING_MS = 1000;
     private static final long STATUS_MS = 10_000;
 
     /** The time between two checks whether the stores make progress. */
@@ -95,8 +96,6 @@ final class AgentSession implements AutoCloseable {
 
     private final Map<ArchiveStore, StoreReport> reports = new LinkedHashMap<>();
 
-    private String lastSummary;
-
     AgentSession(ArchiveContext context, Devices.Factory factory, AgentOptions options, SessionThreads threads)
             throws FsException, IOException {
         this.context = context;
@@ -107,7 +106,7 @@ final class AgentSession implements AutoCloseable {
         this.log = context.log();
         this.threads = threads;
         this.steps = new StoreSteps(stores, threads);
-        this.lastSummary = log.summary();
+
         this.stranded = new StrandedSearch(context);
         Staging staging = new Staging(context);
         this.devices = factory.open(staging, options, threads);
@@ -186,7 +185,11 @@ final class AgentSession implements AutoCloseable {
         if (options.once()) {
             roster.start(List.of(), _ -> List.of());
             devices.start();
-            return runOnce() && !lostStore;
+            try {
+                return runOnce() && !lostStore;
+            } finally {
+                context.journal().write();
+            }
         }
         start(asked, settings);
         while (!threads.isEnding()) {
@@ -201,6 +204,7 @@ final class AgentSession implements AutoCloseable {
         // Skip the last catalog states and statuses if a new session follows at once, because programs wait for it.
         if (!threads.isRenewed()) {
             saveLastStates();
+            context.journal().write();
             withEachReport(StoreReport::save);
             log.info("stopped: " + log.summary());
         }
@@ -229,8 +233,7 @@ final class AgentSession implements AutoCloseable {
                 .stream().map(ArchiveStore::location).collect(Collectors.joining(" and "));
         log.info((tasks.isEmpty() ? "staging for %s at %s from %s" : "archiving %s at %s into %s")
                 .formatted(volume.ident(), options.path(), locations));
-        List<Chore> house = new ArrayList<>(List.of(
-                settings, space(), threads.chore("cannot log the summary of the agent's work", this::logSummary)));
+        List<Chore> house = new ArrayList<>(List.of(settings, space(), journal()));
         if (mover != null) {
             house.add(mover.chore());
         }
@@ -279,12 +282,24 @@ final class AgentSession implements AutoCloseable {
         return chores;
     }
 
-    private long logSummary() {
-        if (!log.summary().equals(lastSummary)) {
-            lastSummary = log.summary();
-            log.info(lastSummary + "; these are totals since the agent started");
-        }
-        return SUMMARY_MS;
+    /** Looks up the files of the latest events each second, before they can be removed, and writes less often. */
+    private Chore journal() {
+        String failure = "cannot write the journal";
+        AtomicLong writtenNanos = new AtomicLong(clock.nanoTime());
+        Runnable job = threads.job("archive-journal", threads.chore(failure, () -> {
+            context.journal().name();
+            if (clock.nanoTime() - writtenNanos.get() >= TimeUnit.MILLISECONDS.toNanos(STATUS_MS)) {
+                context.journal().write();
+                writtenNanos.set(clock.nanoTime());
+            }
+            return 0;
+        }));
+        return threads.chore(failure, () -> {
+            if (!log.events().isEmpty()) {
+                job.run();
+            }
+            return NAMING_MS;
+        });
     }
 
     private Chore upkeep() {
@@ -322,7 +337,8 @@ final class AgentSession implements AutoCloseable {
         if (mailbox == null) {
             return;
         }
-        List<Answerer> answerers = new ArrayList<>(HistoryAnswers.of(volume, stores, context.log()::problem));
+        List<Answerer> answerers = new ArrayList<>(HistoryAnswers.of(context));
+        answerers.add(new OwnFigures(context));
         answerers.add(new Explainer(
                 context,
                 store -> tasks.stream()

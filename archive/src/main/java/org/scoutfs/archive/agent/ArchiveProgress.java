@@ -18,6 +18,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.PruneState;
 import org.scoutfs.archive.store.Storages;
+import org.scoutfs.archive.store.Trend;
 import org.scoutfs.archive.store.UnreadMedium;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.host.Host;
@@ -44,7 +45,8 @@ public record ArchiveProgress(
         @Nullable VerifyState verification,
         PruneState pruned,
         boolean hasDrives,
-        ArchiveStore.@Nullable Space space) {
+        ArchiveStore.@Nullable Space space,
+        Trend trend) {
     /** Whether an agent archives into the store. */
     public enum Agent {
         /** An agent holds the store's lock. */
@@ -127,6 +129,13 @@ public record ArchiveProgress(
             troubles.put(ArchiveTrouble.UNPRUNED, pruned.overdue(verification.firstSeconds(), now));
             troubles.values().removeIf(String::isEmpty);
         }
+        Trend trend = Trend.read(store.storage());
+        ArchiveStore.Space space = store.space();
+        if (space != null
+                && !troubles.containsKey(ArchiveTrouble.STORE)
+                && !trend.shortage(space).isEmpty()) {
+            troubles.put(ArchiveTrouble.NEARLY_FULL, trend.shortage(space));
+        }
         return new ArchiveProgress(
                 store.id(),
                 store.fsid(),
@@ -136,7 +145,8 @@ public record ArchiveProgress(
                 verification,
                 pruned,
                 store.layout().needsDrives(),
-                store.space());
+                space,
+                trend);
     }
 
     /** Returns a copy with one more trouble, which replaces any trouble of the same kind. */
@@ -144,7 +154,7 @@ public record ArchiveProgress(
         Map<ArchiveTrouble, String> all = new EnumMap<>(ArchiveTrouble.class);
         all.putAll(troubles);
         all.put(trouble, text);
-        return new ArchiveProgress(store, fsid, agent, all, reports, verification, pruned, hasDrives, space);
+        return new ArchiveProgress(store, fsid, agent, all, reports, verification, pruned, hasDrives, space, trend);
     }
 
     /** Returns the report of the agent that archives into the store; null if none runs, or it has not reported. */

@@ -19,9 +19,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.Tasks;
 import org.scoutfs.archive.copy.Result.Written;
 import org.scoutfs.archive.hosts.ArchiveContext;
+import org.scoutfs.archive.hosts.Journal;
 import org.scoutfs.archive.rules.FileReview;
 import org.scoutfs.archive.rules.FileStatus;
 import org.scoutfs.archive.rules.Rule;
@@ -244,6 +246,13 @@ final class Records {
 
     private Result countArchived(Written copy) {
         log.archived(store.id(), copy.state().size());
+        new Journal(volume, stores, log)
+                .note(
+                        Event.Kind.ARCHIVE,
+                        Event.NOBODY,
+                        copy.ino(),
+                        store.id(),
+                        copy.state().size());
         return Result.of(Result.Outcome.ARCHIVED);
     }
 }

@@ -35,6 +35,10 @@ public record ArchiveContext(Volume volume, StoreSet stores, AgentLog log, Boole
         return new Stamps(volume, store, stores.host());
     }
 
+    public Journal journal() {
+        return new Journal(volume, stores, log);
+    }
+
     public HostClock clock() {
         return stores.clock();
     }

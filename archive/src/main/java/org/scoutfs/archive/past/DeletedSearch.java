@@ -10,12 +10,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogLookup;
+import org.scoutfs.archive.past.HistoryQuestions.ChangesPage;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.catalog.CatalogEntries.Entry;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.Modes;
 import org.scoutfs.ioctl.Asker;
 import org.scoutfs.libc.NameText;
 
@@ -58,6 +61,9 @@ final class DeletedSearch {
     private final List<DeletedFile> found = new ArrayList<>();
     private final Deque<Long> next = new ArrayDeque<>();
     private final Map<DirectoryAt, Set<String>> newNames = new HashMap<>();
+    /** Null unless the search counts changes, by the time of their state, in place of finding deleted files. */
+    private @Nullable Map<Long, FileChanges> changes;
+
     private boolean firstPage;
     private long keptNames;
     private long candidateBytes;
@@ -65,8 +71,9 @@ final class DeletedSearch {
     private long entries;
 
     /** The limits at which a page ends: entries read, states opened, and bytes of rows found. */
-    record Limits(int entries, int states, int bytes) {
+    record Limits(long entries, int states, int bytes) {
         static final Limits USUAL = new Limits(50_000, 500, 512 << 10);
+        static final Limits NONE = new Limits(Long.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
 
     private record DirectoryAt(long ino, int state) {}
@@ -115,6 +122,39 @@ final class DeletedSearch {
         return new DeletedPage(found, List.copyOf(next));
     }
 
+    /** Returns the counts for the next part of the tree. It shows no more of the past than {@link #page} does. */
+    ChangesPage countChanges(List<Long> from) throws FsException, IOException {
+        Map<Long, FileChanges> counts = new TreeMap<>();
+        changes = counts;
+        List<Long> rest = page(from).next();
+        return new ChangesPage(List.copyOf(counts.values()), rest);
+    }
+
+    private void count(int index, long changed, long removed, long added) {
+        if (changes != null && index > 0 && index <= states.last()) {
+            long seconds = states.state(index).unixSeconds();
+            long since = states.state(index - 1).unixSeconds();
+            changes.merge(seconds, new FileChanges(seconds, since, changed, removed, added), FileChanges::plus);
+        }
+    }
+
+    private void countChanges(long ino, int first, int last) throws FsException, IOException {
+        count(first, 0, 0, 1);
+        count(last + 1, 0, 1, 0);
+        for (int at = first; at < last; ) {
+            long version = version(ino, at);
+            at = StateRow.firstWhere(at + 1, last, index -> version(ino, index) != version);
+            if (at <= last) {
+                count(at, 1, 0, 0);
+            }
+        }
+    }
+
+    private long version(long ino, int index) throws FsException, IOException {
+        CatalogInode inode = states.lookup(index).inode(ino);
+        return inode == null ? 0 : inode.item().dataVersion();
+    }
+
     /** Searches a directory and everything below it. Returns false if it stopped because the page is full. */
     private boolean walk(Directory directory, List<Long> from) throws FsException, IOException {
         DirectoryPast past = new DirectoryPast(
@@ -159,7 +199,7 @@ final class DeletedSearch {
             return true;
         }
         int last = past.lastState(entry);
-        if (last == states.last() && unchanged.test(directory.ino, entry, directory.first)) {
+        if (changes == null && last == states.last() && unchanged.test(directory.ino, entry, directory.first)) {
             return true;
         }
         CatalogInode inode = states.lookup(last).inode(entry.ino());
@@ -171,7 +211,13 @@ final class DeletedSearch {
         }
         List<byte[]> names = new ArrayList<>(directory.names);
         names.add(entry.name());
-        if (from.isEmpty()
+        if (changes != null) {
+            if (names.size() > path.size()
+                    && rights.owns(inode)
+                    && !Modes.isDirectory(inode.item().mode())) {
+                countChanges(entry.ino(), past.firstState(entry), last);
+            }
+        } else if (from.isEmpty()
                 && names.size() >= path.size()
                 && rights.owns(inode)
                 && states.lookup(last).keeps(entry.ino())

@@ -11,15 +11,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.past.HistoryQuestions.Begin;
+import org.scoutfs.archive.past.HistoryQuestions.Changes;
+import org.scoutfs.archive.past.HistoryQuestions.ChangesPage;
 import org.scoutfs.archive.past.HistoryQuestions.Contents;
 import org.scoutfs.archive.past.HistoryQuestions.Deleted;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
@@ -28,6 +31,7 @@ import org.scoutfs.archive.past.HistoryQuestions.Find;
 import org.scoutfs.archive.past.HistoryQuestions.Found;
 import org.scoutfs.archive.past.HistoryQuestions.Log;
 import org.scoutfs.archive.past.HistoryQuestions.Moments;
+import org.scoutfs.archive.past.HistoryQuestions.Restored;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.History;
 import org.scoutfs.archive.store.StoreSet;
@@ -50,6 +54,8 @@ import org.scoutfs.ioctl.Asker;
 public final class HistoryAnswers {
     /** For so long, a command that reads a state waits for the store that may have it. */
     private static final long OUTAGE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final int MAX_PATH_CHARS = 4096;
 
     private final StoreSet stores;
     private final OwnStates own;
@@ -117,13 +123,24 @@ public final class HistoryAnswers {
         this.open = new OpenStates(stores.clock());
     }
 
-    public static List<Answerer> of(Volume volume, StoreSet stores, Consumer<String> problems) {
-        return new HistoryAnswers(
-                        stores,
+    public static List<Answerer> of(ArchiveContext context) {
+        Volume volume = context.volume();
+        List<Answerer> all = new ArrayList<>(new HistoryAnswers(
+                        context.stores(),
                         (store, catalog) -> History.statesOfVolume(volume, store, catalog),
-                        PresentFiles.of(volume, problems),
-                        stores.clock())
-                .answerers();
+                        PresentFiles.of(volume, context.log()::problem),
+                        context.clock())
+                .answerers());
+        all.add(new Kind<>(Restored.class, (asker, done) -> {
+            long uid = Integer.toUnsignedLong(asker.uid());
+            String path = Past.path(done.names());
+            if (path.length() > MAX_PATH_CHARS) {
+                throw new Refusal(Errno.ENAMETOOLONG, "the path is too long for the journal");
+            }
+            context.journal().note(Event.Kind.UNDELETE, uid, uid, asker.ino(), path, 0, Math.max(0, done.bytes()), "");
+            return 0L;
+        }));
+        return all;
     }
 
     List<Answerer> answerers() {
@@ -133,6 +150,7 @@ public final class HistoryAnswers {
                 new Kind<>(Entries.class, (asker, q) -> inState(asker, q.state(), state -> state.list(q))),
                 new Kind<>(Contents.class, (asker, q) -> inState(asker, q.state(), state -> state.read(q))),
                 new Kind<>(Deleted.class, this::deleted),
+                new Kind<>(Changes.class, this::changes),
                 new Kind<>(Begin.class, (_, _) -> historyBegin()));
     }
 
@@ -240,6 +258,12 @@ public final class HistoryAnswers {
                         present,
                         DeletedSearch.Limits.USUAL)
                 .page(question.from())));
+    }
+
+    private ChangesPage changes(Asker asker, Changes question) throws FsException, IOException {
+        return Objects.requireNonNull(firstResult((catalog, states) -> new DeletedSearch(
+                        new StateRow(catalog, states), asker, question.names(), 0, present, DeletedSearch.Limits.USUAL)
+                .countChanges(question.from())));
     }
 
     /** Why a search has passed over a file of the asker. The first that applies is told. */

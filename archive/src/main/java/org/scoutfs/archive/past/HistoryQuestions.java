@@ -60,6 +60,13 @@ public final class HistoryQuestions {
 
     record Deleted(List<byte[]> names, long searchedIno, List<Long> from) {}
 
+    record Changes(List<byte[]> names, List<Long> from) {}
+
+    /** @param next the positions at which the next page begins; empty at the end */
+    record ChangesPage(List<FileChanges> counts, List<Long> next) {}
+
+    record Restored(List<byte[]> names, long bytes) {}
+
     record Begin() {}
 
     record Entries(CatalogState state, List<Step> directory, long position, boolean withContents) {}
@@ -112,6 +119,21 @@ public final class HistoryQuestions {
      */
     public DeletedPage deleted(List<byte[]> names, long searchedIno, List<Long> from) throws FsException, IOException {
         return ask(new Deleted(names, searchedIno, from), DeletedPage.class);
+    }
+
+    /** See {@link Past#changes}. */
+    public void changes(List<byte[]> names, Consumer<FileChanges> to) throws FsException, IOException {
+        List<Long> from = List.of();
+        do {
+            ChangesPage page = ask(new Changes(names, from), ChangesPage.class);
+            page.counts.forEach(to);
+            from = page.next;
+        } while (!from.isEmpty());
+    }
+
+    /** Has the agent note in the journal that the asker has restored a path. */
+    public void restored(List<byte[]> names, long bytes) throws FsException, IOException {
+        long _ = ask(new Restored(names, bytes), Long.class);
     }
 
     /**

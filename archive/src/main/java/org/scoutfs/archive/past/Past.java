@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
 import org.scoutfs.error.FsException;
+import org.scoutfs.libc.NameText;
 
 /**
  * The past at and below one directory, as one person may see it. A user's questions go through the agent, and root's
@@ -34,6 +36,21 @@ public interface Past {
 
     /** Passes the changes of a path to a consumer, oldest first. Returns whether any state has the path. */
     boolean log(List<byte[]> names, Consumer<PathHistory.Moment> to) throws FsException, IOException;
+
+    /** Counts the changes of the files below a directory. Several counts may have the same time, and then add up. */
+    void changes(List<byte[]> names, Consumer<FileChanges> to) throws FsException, IOException;
+
+    /**
+     * Notes in the journal that a path was restored.
+     *
+     * @param owner and {@code detail} count only for root
+     */
+    void restored(List<byte[]> names, long owner, long bytes, String detail) throws FsException, IOException;
+
+    /** Returns the path that some names have below a directory, with a slash before each. */
+    static String path(List<byte[]> names) {
+        return names.stream().map(name -> "/" + NameText.decode(name)).collect(Collectors.joining());
+    }
 
     /**
      * Finds a path in a state.

@@ -1,15 +1,19 @@
 package org.scoutfs.archive.past;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogState;
 import org.scoutfs.archive.catalog.PathHistory;
+import org.scoutfs.archive.hosts.Journal;
 import org.scoutfs.archive.past.HistoryQuestions.DeletedPage;
 import org.scoutfs.archive.store.History;
 import org.scoutfs.archive.store.StoreSet;
@@ -30,6 +34,7 @@ public final class WholePast implements Past {
     private final Catalogs catalogs;
     private final StoreSet stores;
     private final @Nullable Volume volume;
+    private final AgentLog log;
     private final Consumer<String> remarks;
 
     /** A page of deleted files, and whether a further history follows. */
@@ -47,7 +52,9 @@ public final class WholePast implements Past {
      * @param stores have the contents; may be empty if none are read
      * @param volume null if it is lost
      */
-    public WholePast(Catalogs catalogs, StoreSet stores, @Nullable Volume volume, Consumer<String> remarks) {
+    public WholePast(
+            Catalogs catalogs, StoreSet stores, @Nullable Volume volume, AgentLog log, Consumer<String> remarks) {
+        this.log = log;
         this.catalogs = catalogs;
         this.stores = stores;
         this.volume = volume;
@@ -64,22 +71,53 @@ public final class WholePast implements Past {
 
     @Override
     public boolean log(List<byte[]> names, Consumer<PathHistory.Moment> to) throws FsException {
-        Catalogs.Use<List<PathHistory.Moment>> log = (catalog, _) ->
+        Catalogs.Use<List<PathHistory.Moment>> search = (catalog, _) ->
                 new PathHistory(catalog, names, ContentsChoice::stored).moments(catalogs.damaged(catalog));
         try {
-            List<PathHistory.Moment> moments = catalogs.use(null, log, found -> !found.isEmpty());
+            List<PathHistory.Moment> moments = catalogs.use(null, search, found -> !found.isEmpty());
             moments.forEach(to);
             return !moments.isEmpty();
         } catch (FsException e) {
             Catalogs.Damage damage = catalogs.leastDamaged();
             try {
                 if (damage != null) {
-                    log.with(damage.catalog(), damage.sound()).forEach(to);
+                    search.with(damage.catalog(), damage.sound()).forEach(to);
                 }
             } catch (IOException alsoSoundOnes) {
                 e.addSuppressed(alsoSoundOnes);
             }
             throw e;
+        }
+    }
+
+    @Override
+    public void changes(List<byte[]> names, Consumer<FileChanges> to) throws FsException {
+        catalogs.use(null, (catalog, _) -> {
+                    List<FileChanges> all = new ArrayList<>();
+                    for (List<CatalogState> history : histories(catalog, null)) {
+                        StateRow states = new StateRow(catalog, history);
+                        all.addAll(
+                                new DeletedSearch(states, ROOT, names, 0, (_, _) -> Set.of(), DeletedSearch.Limits.NONE)
+                                        .countChanges(List.of())
+                                        .counts());
+                    }
+                    return all;
+                })
+                .forEach(to);
+    }
+
+    @Override
+    public void restored(List<byte[]> names, long owner, long bytes, String detail) {
+        if (volume != null) {
+            Journal journal = new Journal(volume, stores, log);
+            journal.note(Event.Kind.UNDELETE, Event.NOBODY, owner, Volume.ROOT, Past.path(names), 0, bytes, detail);
+        }
+    }
+
+    /** Writes what {@link #restored} has noted. */
+    public void writeJournal() {
+        if (volume != null) {
+            new Journal(volume, stores, log).write();
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveStore;
@@ -28,6 +29,7 @@ import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.StagedFile;
 import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
+import org.scoutfs.format.IndexMark;
 
 /**
  * A file to stage, and the way to its copies. A copy is always identified by the digest in one of the file's own
@@ -42,8 +44,9 @@ import org.scoutfs.error.Reason;
  *     staged in a batch
  * @param copies the copies of any data version, in the order of the stores
  * @param archivedSeconds the Unix time at which the first of these copies was made
+ * @param user for whom it is staged; {@link Event#NOBODY} if no user has asked
  */
-public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copies, long archivedSeconds) {
+public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copies, long archivedSeconds, long user) {
     /** Sorts files into the order in which their copies were written to the store. */
     static final Comparator<OfflineFile> STORE_ORDER = Comparator.comparingLong(OfflineFile::archivedSeconds)
             .thenComparing(OfflineFile::objects)
@@ -55,7 +58,12 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
 
     /** Returns a placeholder for a file whose facts were not read. */
     static OfflineFile unknown(long ino) {
-        return new OfflineFile(ino, 0, false, List.of(), 0);
+        return new OfflineFile(ino, 0, false, List.of(), 0, Event.NOBODY);
+    }
+
+    /** Returns this file as one that the program of a user needs. */
+    OfflineFile readBy(int uid) {
+        return new OfflineFile(ino, bytes, simple, copies, archivedSeconds, Integer.toUnsignedLong(uid));
     }
 
     static OfflineFile of(FileFacts file, List<ArchiveStore> stores) {
@@ -80,7 +88,8 @@ public record OfflineFile(long ino, long bytes, boolean simple, List<Copy> copie
                 stat.offlineBlocks() * VolumeFile.BLOCK,
                 simple,
                 List.copyOf(present.isEmpty() ? earlier : present),
-                seconds);
+                seconds,
+                RequestMarks.asker(file, IndexMark.Kind.STAGE));
     }
 
     public @Nullable CopyLocation locationIn(ArchiveStore store) {

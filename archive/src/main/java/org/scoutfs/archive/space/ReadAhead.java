@@ -146,7 +146,7 @@ final class ReadAhead {
         if (all.size() > 1) {
             List<List<OfflineFile>> batches = batches(all);
             batches.forEach(this::remember);
-            stage(batches);
+            stage(batches, uid);
         }
     }
 
@@ -293,7 +293,7 @@ final class ReadAhead {
                 .toList();
     }
 
-    private void stage(List<List<OfflineFile>> batches) throws FsException, IOException {
+    private void stage(List<List<OfflineFile>> batches, int uid) throws FsException, IOException {
         List<Long> claimed = batches.stream()
                 .flatMap(List::stream)
                 .map(OfflineFile::ino)
@@ -301,7 +301,12 @@ final class ReadAhead {
                 .toList();
         try {
             for (List<OfflineFile> batch : batches) {
-                if (!(queue.ahead.stageBatch(batch).get(batch.getFirst().ino()) instanceof RecallResult.Staged)) {
+                if (!(queue.ahead
+                                .stageBatch(batch.stream()
+                                        .map(file -> file.readBy(uid))
+                                        .toList())
+                                .get(batch.getFirst().ino())
+                        instanceof RecallResult.Staged)) {
                     // The batch is cold, damaged or lacks room. Do not make the program wait for more failures.
                     return;
                 }

@@ -226,7 +226,7 @@ public final class RecallQueue {
      * has just begun it.
      */
     void recall(OfflineFile file, long offset, int uid, Listener listener) {
-        StageJob job = new StageJob(staging, file, offset);
+        StageJob job = new StageJob(staging, file.readBy(uid), offset);
         if (recalled.putIfAbsent(file.ino(), job) == null) {
             enqueue(List.of(new Piece(List.of(file), job, uid, Priority.PROGRAM, listener, true)), false);
         }
@@ -240,8 +240,13 @@ public final class RecallQueue {
         enqueue(
                 files.stream()
                         .filter(file -> !retries(Priority.AHEAD).isPaused(file.ino()) && requested.add(file.ino()))
-                        .map(file ->
-                                new Piece(List.of(file), new StageJob(ahead, file), uid, Priority.AHEAD, NOBODY, true))
+                        .map(file -> new Piece(
+                                List.of(file),
+                                new StageJob(ahead, file.readBy(uid)),
+                                uid,
+                                Priority.AHEAD,
+                                NOBODY,
+                                true))
                         .toList(),
                 false);
         poll();

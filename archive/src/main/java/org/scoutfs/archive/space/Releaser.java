@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentLog;
 import org.scoutfs.archive.ArchiveTrouble;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.backend.OrderedRequests;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Job;
@@ -395,6 +396,7 @@ public final class Releaser {
                 bytes += range.to() - range.from();
             }
             log.count(AgentCount.BYTES_RELEASED, bytes);
+            context.journal().note(Event.Kind.RELEASE, Event.NOBODY, file.ino(), 0, bytes);
             return new Result(Outcome.RELEASED, bytes / VolumeFile.BLOCK, 0);
         }
     }
@@ -540,6 +542,9 @@ public final class Releaser {
         log.count(AgentCount.FILES_RELEASED, 1);
         log.count(AgentCount.BYTES_RELEASED, Holds.freedBlocks(file) * VolumeFile.BLOCK);
         log.troubles().clear(ArchiveTrouble.RELEASING, file.ino());
+        long user = RequestMarks.asker(file.facts(), IndexMark.Kind.RELEASE);
+        long bytes = Math.min(file.state().size(), Holds.freedBlocks(file) * VolumeFile.BLOCK);
+        context.journal().note(Event.Kind.RELEASE, user, file.ino(), 0, bytes);
         return new Result(Outcome.RELEASED, Holds.freedBlocks(file), 0);
     }
 }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.rules.FileReview;
 import org.scoutfs.archive.rules.RuledFile;
 import org.scoutfs.archive.volume.Volume;
@@ -18,6 +19,17 @@ import org.scoutfs.format.IndexMark;
 
 /** Ends the stage requests for files, of all users who have asked for them. */
 record RequestMarks(Staging staging) {
+    /** Returns a user who has asked to stage or to release a file; {@link Event#NOBODY} if there is none. */
+    static long asker(FileFacts file, IndexMark.Kind kind) {
+        for (IndexMark mark : file.marks(kind)) {
+            if (mark.high() != 0
+                    || mark.low() != (kind == IndexMark.Kind.STAGE ? LoadRequests.NO_PROGRAM : IndexMark.FOR_COPY)) {
+                return mark.high();
+            }
+        }
+        return Event.NOBODY;
+    }
+
     /**
      * Ends the requests for those of the given files that are online or have failed. A failed file gets its failure
      * mark first, and an online file gets its marks in the same call to the mount.

@@ -14,9 +14,11 @@ import java.util.Set;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.Digests;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.backend.ColdObjectException;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectException;
+import org.scoutfs.archive.hosts.Journal;
 import org.scoutfs.archive.store.BatchReader;
 import org.scoutfs.archive.store.Copy;
 import org.scoutfs.archive.store.CopyReader;
@@ -78,6 +80,8 @@ final class SmallStaging {
         Set<Long> done = new HashSet<>();
         List<Copy> sources = new ArrayList<>();
         List<StagedFile> call = new ArrayList<>();
+        Map<Long, Long> users = new HashMap<>();
+        Map<Long, Long> sizes = new HashMap<>();
         long callBytes = 0;
         int faults = 0;
         try (BatchReader<Long, Read> reader = BatchReader.of(staging.stores(), staging.access, items(staging, batch))) {
@@ -95,6 +99,8 @@ final class SmallStaging {
                             sources.add(OfflineFile.noteRead(staging, file.ino(), source, 0, true));
                             call.add(new StagedFile(file.ino(), source.version(), MemorySegment.ofArray(contents)));
                             callBytes += file.bytes();
+                            users.put(file.ino(), file.user());
+                            sizes.put(file.ino(), (long) contents.length);
                         }
                     }
                 }
@@ -108,6 +114,16 @@ final class SmallStaging {
         done.addAll(write(call));
         sources.removeIf(source -> !done.contains(source.location().name().ino()));
         OfflineFile.markRecalled(staging, sources);
+        Journal journal = staging.context().journal();
+        for (Copy source : sources) {
+            long ino = source.location().name().ino();
+            journal.note(
+                    Event.Kind.RECALL,
+                    users.getOrDefault(ino, Event.NOBODY),
+                    ino,
+                    source.store().id(),
+                    sizes.getOrDefault(ino, 0L));
+        }
         done.forEach(ino -> results.put(ino, new RecallResult.Staged()));
         return results;
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.ArchiveTrouble;
 import org.scoutfs.archive.Digests;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.space.StagePlan.Parts;
 import org.scoutfs.archive.space.StageSpace.Claim;
@@ -86,6 +87,9 @@ public final class StageJob {
 
     /** The copy that the file's {@linkplain Copy#recallMark mark} names. */
     private @Nullable Copy marked;
+
+    /** The bytes that were staged, and that the journal lacks. */
+    private long stagedBytes;
 
     private int rounds;
     private boolean fallbackLogged;
@@ -193,6 +197,20 @@ public final class StageJob {
      *     and must be checked again
      */
     private boolean advance(BooleanSupplier othersWait) throws IOException, FsException {
+        boolean ends = true;
+        try {
+            ends = advanceOpened(othersWait);
+            return ends;
+        } finally {
+            if (stagedBytes > 0 && (ends || staging.stop.getAsBoolean())) {
+                long store = marked == null ? 0 : marked.store().id();
+                staging.context().journal().note(Event.Kind.RECALL, planned.user(), ino, store, stagedBytes);
+                stagedBytes = 0;
+            }
+        }
+    }
+
+    private boolean advanceOpened(BooleanSupplier othersWait) throws IOException, FsException {
         try (VolumeFile file = volume.open(ino, Volume.Access.WRITE)) {
             VolumeFile.State state = file.state();
             if (!state.regular() || state.offline() == 0) {
@@ -449,6 +467,7 @@ public final class StageJob {
             if (count > 0) {
                 file.stage(current.version(), range.from(), bytes.asSlice(range.from() - offset, count));
                 staging.log.count(AgentCount.BYTES_STAGED, count);
+                stagedBytes += count;
             }
         });
     }

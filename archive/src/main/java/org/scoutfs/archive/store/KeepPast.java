@@ -26,6 +26,7 @@ public final class KeepPast {
     // These lines of the settings are no Setting, because nobody sets them.
     private static final String CONFIRMED_AT = "keep-past-confirmed-at";
     private static final String CONFIRMED = "keep-past-confirmed";
+    private static final String PURGED = "purged.";
     private static final String LATEST_GIVEN_UP = "latest-given-up.";
 
     /** The line that the settings of a new volume have, and those of earlier releases lack. */
@@ -130,6 +131,20 @@ public final class KeepPast {
     /** Returns the name of the line of the settings that has a store's {@link #horizon}. */
     public static String horizonLine(long store) {
         return "horizon." + HexFormat.of().toHexDigits(store);
+    }
+
+    /**
+     * Returns the time of the last purge by the clock of a store; 0 if there was none. Keep-past does not keep the
+     * earlier copies that nothing names.
+     */
+    public static long purged(ArchiveSettings settings, long store) {
+        return Math.max(0, line(settings, PURGED + HexFormat.of().toHexDigits(store)));
+    }
+
+    public static ArchiveSettings withPurged(ArchiveSettings settings, long store, long seconds) {
+        Map<String, String> lines = new HashMap<>(settings.unknown().lines());
+        lines.put(PURGED + HexFormat.of().toHexDigits(store), Long.toString(seconds));
+        return with(settings, lines, settings.changedSeconds());
     }
 
     /** Returns whether a store's horizon was set by a clock that was ahead, and so would give up times yet to come. */

@@ -29,7 +29,9 @@ public enum Setting {
     /** The least number of seconds between the starts of two rounds of verification. */
     VERIFY_EVERY(TimeUnit.DAYS.toSeconds(30)),
     /** The number of seconds after which a copy that was not verified is reported. */
-    VERIFY_MAX_AGE(TimeUnit.DAYS.toSeconds(365));
+    VERIFY_MAX_AGE(TimeUnit.DAYS.toSeconds(365)),
+    /** The number of seconds for which prune keeps the events of the journal. */
+    KEEP_JOURNAL(TimeUnit.DAYS.toSeconds(400));
 
     private final long unset;
 

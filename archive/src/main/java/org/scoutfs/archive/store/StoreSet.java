@@ -158,6 +158,12 @@ public final class StoreSet implements AutoCloseable {
         return stores.stream().filter(store -> store.id() == id).findFirst().orElse(null);
     }
 
+    /** Returns the name that the volume gives a store, or else what {@link #shown} returns. */
+    public String name(long id) {
+        KnownStore known = settings.store(id);
+        return known == null ? shown(id) : known.name();
+    }
+
     /** Returns the name of a store for messages. */
     public String shown(long id) {
         KnownStore known = settings.store(id);

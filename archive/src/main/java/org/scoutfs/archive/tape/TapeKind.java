@@ -1,6 +1,7 @@
 package org.scoutfs.archive.tape;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.scoutfs.archive.agent.Outlook;
 import org.scoutfs.archive.agent.Plan;
@@ -22,6 +23,24 @@ public final class TapeKind implements LayoutKind, Sweeper, Outlook {
     @Override
     public void sweep(Sweeper.Job job) throws FsException, IOException {
         TapeSweep.run(job);
+    }
+
+    @Override
+    public String finishPurge(ArchiveStore store, String name) throws IOException {
+        for (String folder : List.of(FetchedCopies.RESULTS, FetchedCopies.PIECES)) {
+            List<String> fetched = new ArrayList<>();
+            store.storage().forEach(folder, object -> fetched.add(object.name()));
+            store.storage().delete(fetched);
+        }
+        List<String> barcodes = TapeStores.data(store).cartridges().all().stream()
+                .filter(cartridge -> !cartridge.isEmpty())
+                .map(CartridgeRecord::barcode)
+                .toList();
+        return barcodes.isEmpty()
+                ? ""
+                : "its cartridges, also those on a shelf, and their indexes keep the contents and names that they had."
+                        + " Put them into the library, and run 'scoutfs tape repack --store " + name + " "
+                        + String.join(" ", barcodes) + "'. Destroy those that are lost or retired";
     }
 
     @Override

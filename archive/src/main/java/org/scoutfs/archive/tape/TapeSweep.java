@@ -93,7 +93,8 @@ final class TapeSweep {
         for (TapePiece piece : pieces) {
             long copies = piece.member().piece() == 0 ? 1 : 0;
             long bytes = piece.member().storedBytes();
-            boolean spare = seconds <= job.cutOff() && !job.isWanted(piece.copy()) && endOf(piece) <= job.cutOff();
+            boolean spare =
+                    seconds <= job.cutOff() && !job.isWanted(piece.copy(), seconds) && endOf(piece) <= job.cutOff();
             job.kept(spare ? 0 : copies);
             if (spare && before.contains(piece.address().offset())) {
                 // A piece that is noted already has had its days as a condemned one.

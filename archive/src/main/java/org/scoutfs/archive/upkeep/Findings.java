@@ -10,6 +10,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.backend.DamagedObjectException;
 import org.scoutfs.archive.backend.ObjectException;
@@ -335,6 +336,20 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     public void filled(Row row, boolean written) {
         repaired++;
         count(row, new VerifyState.Round(0, 0, 0, 0, -1));
+        if (row.want().state() == null) {
+            context.journal()
+                    .note(
+                            Event.Kind.REPAIR,
+                            Event.NOBODY,
+                            row.want().ino(),
+                            store.id(),
+                            row.record().size());
+        } else {
+            // In another history, the inode number may belong to another file.
+            String detail = "an earlier version of inode "
+                    + Long.toUnsignedString(row.want().ino());
+            context.journal().note(Event.Kind.REPAIR, store.id(), row.record().size(), detail);
+        }
         arrivedNanos = context.clock().nanoTime();
         log.plain(describe(row) + (written ? "; made anew" : "; found in another object"));
     }

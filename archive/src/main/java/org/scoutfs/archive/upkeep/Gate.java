@@ -60,6 +60,7 @@ public final class Gate {
     private @Nullable Set<String> namedSegments;
     private @Nullable Predicate<String> namedPacks;
     private boolean disagreed;
+    private boolean knowsTable;
 
     /** A claim to a copy in an object that is to be deleted, with the other copies that a reader would try. */
     private record Doubt(String object, CopyLocation held, Claim claim, List<CopyLocation> others) {}
@@ -115,7 +116,7 @@ public final class Gate {
 
     private boolean mayGo(String name) throws FsException, IOException {
         CatalogState state = CatalogState.parse(name);
-        if (state != null && !witness.mayGo(state)) {
+        if (state != null && !witness.isReplaced(state, store) && !witness.mayGo(state)) {
             alert(Storages.where(store.location(), name), "it has a moment of the past that is to be kept");
             return false;
         }
@@ -135,8 +136,8 @@ public final class Gate {
      */
     public Set<CopyLocation> wantedOn(String medium, long seconds, List<CopyLocation> copies)
             throws FsException, IOException {
-        Map<Version, List<Claim>> claims = claims(copies);
-        Set<CopyLocation> wanted = new HashSet<>(seconds > witness.cutOff(store.id()) ? copies : List.of());
+        Map<Version, List<Claim>> claims = claims(seconds, copies);
+        Set<CopyLocation> wanted = new HashSet<>(witness.isYoung(store.id(), seconds) ? copies : List.of());
         boolean reported = false;
         for (CopyLocation copy : copies) {
             for (Claim claim : Objects.requireNonNull(claims.get(Version.of(copy.name())))) {
@@ -178,9 +179,33 @@ public final class Gate {
         }
     }
 
-    private Map<Version, List<Claim>> claims(List<CopyLocation> copies) throws FsException, IOException {
+    private Map<Version, List<Claim>> claims(long seconds, List<CopyLocation> copies) throws FsException, IOException {
         return witness.claims(
-                store.id(), copies.stream().map(copy -> Version.of(copy.name())).toList(), asksStates);
+                store.id(),
+                seconds,
+                copies.stream().map(copy -> Version.of(copy.name())).toList(),
+                asksStates);
+    }
+
+    /** Returns those of some copies in an object that a purge has given up, because nobody has a claim to them. */
+    Set<CopyLocation> purged(ObjectStorage.Info object, List<CopyLocation> copies) throws FsException, IOException {
+        if (copies.isEmpty() || !witness.isPurged(store.id(), object.modifiedSeconds())) {
+            return Set.of();
+        }
+        if (!knowsTable) {
+            knowsTable = true;
+            boolean _ = store.table().refresh();
+        }
+        Map<Version, List<Claim>> claims = claims(object.modifiedSeconds(), copies);
+        Set<CopyLocation> unclaimed = new HashSet<>(copies);
+        for (CopyLocation copy : copies) {
+            for (Claim claim : Objects.requireNonNull(claims.get(Version.of(copy.name())))) {
+                if (mayServe(store.identify(object, copy), claim)) {
+                    unclaimed.remove(copy);
+                }
+            }
+        }
+        return unclaimed;
     }
 
     /** Deletes objects that the last {@link #examine} has returned. */
@@ -238,11 +263,11 @@ public final class Gate {
 
     private List<Doubt> doubtsAbout(ObjectStorage.Info object, List<CopyLocation> copies, Set<String> doomed)
             throws FsException, IOException {
-        Map<Version, List<Claim>> claims = claims(copies);
+        Map<Version, List<Claim>> claims = claims(object.modifiedSeconds(), copies);
         List<Doubt> doubts = new ArrayList<>();
         for (CopyLocation copy : copies) {
             List<Claim> all = new ArrayList<>(Objects.requireNonNull(claims.get(Version.of(copy.name()))));
-            if (object.modifiedSeconds() > witness.cutOff(store.id())) {
+            if (witness.isYoung(store.id(), object.modifiedSeconds())) {
                 all.add(new Claim("keep-past", List.of(), true));
             }
             CopyLocation held = all.isEmpty() ? copy : store.identify(object, copy);

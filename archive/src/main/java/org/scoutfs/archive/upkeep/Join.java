@@ -305,9 +305,14 @@ final class Join implements AutoCloseable {
         }
     }
 
+    /** Returns whether the store has a wanted copy, and keeps it. */
+    boolean keeps(Want want) throws IOException {
+        return promise.of(want) != Duty.NONE && locate(want) != null;
+    }
+
     /** Returns whether the store has a wanted copy, or its lack is damage. */
     boolean holdsOrOwes(Want want, List<Want> version) throws IOException {
-        return promise.of(want) != Duty.NONE && (locate(want) != null || isOwed(want, version));
+        return keeps(want) || isOwed(want, version);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
@@ -29,6 +31,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.DamageNotes;
 import org.scoutfs.archive.store.FormerVersions;
 import org.scoutfs.archive.store.History;
+import org.scoutfs.archive.store.JournalDays;
 import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.LargeName;
@@ -226,6 +229,15 @@ public final class Prune {
 
     /** Migrates a store. While it has former objects, this adds what an earlier release may have written since. */
     static void migrate(ArchiveStore store) throws IOException {
+        boolean hasFormer = hasFormerObjects(store);
+        store.raiseVersion();
+        if (hasFormer) {
+            FormerVersions.load().migrate(store.storage(), store.id());
+        }
+    }
+
+    /** Returns whether a store of the present version still has objects of an earlier one. */
+    static boolean hasFormerObjects(ArchiveStore store) throws IOException {
         boolean[] hasFormer = {false};
         for (String folder :
                 store.version() == ArchiveStore.VERSION ? FormerVersions.load().folders() : List.<String>of()) {
@@ -234,10 +246,7 @@ public final class Prune {
                 return false;
             });
         }
-        store.raiseVersion();
-        if (hasFormer[0]) {
-            FormerVersions.load().migrate(store.storage(), store.id());
-        }
+        return hasFormer[0];
     }
 
     /**
@@ -247,6 +256,57 @@ public final class Prune {
      *     volume, EBUSY if another prune is running, EIO if a store is away
      */
     public Map<ArchiveStore, Result> run(List<ArchiveStore> stores) throws FsException, IOException {
+        try {
+            return locked(stores, () -> {
+                if (options.discardsPast && !options.dryRun && !makesRoom()) {
+                    return refuse();
+                }
+                Map<ArchiveStore, Result> results = decideAndSweep();
+                tidyJournal();
+                return results;
+            });
+        } catch (FsException | IOException e) {
+            if (!(e instanceof FsException refusal && refusal.errno() == Errno.EBUSY) && !context.isStopped()) {
+                stores.forEach(store -> note(store, null, Reason.of(e)));
+            }
+            throw e;
+        }
+    }
+
+    /** Deletes the expired days of the journal, merges the others, and gives them to the stores that lack them. */
+    private void tidyJournal() throws FsException {
+        if (options.dryRun || !unlocked.isEmpty() || rooms.size() < all.size()) {
+            return;
+        }
+        String first = JournalDays.day(now - ArchiveSettings.read(volume).value(Setting.KEEP_JOURNAL));
+        try {
+            JournalDays journal = new JournalDays(all, 0, log::problem);
+            for (String day : journal.days()) {
+                Verification.requireRunning(context);
+                if (day.compareTo(first) < 0) {
+                    journal.delete(day);
+                } else if (day.compareTo(JournalDays.day(now)) < 0 && journal.needsMerge(day)) {
+                    journal.rewrite(
+                            day, HexFormat.of().toHexDigits(host.random().nextLong()), event -> event);
+                } else {
+                    for (ArchiveStore store : all) {
+                        journal.complete(day, store);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            log.plain("the journal stays as it is until the next prune: " + Reason.of(e));
+        }
+    }
+
+    /** What runs while the stores are locked. */
+    @FunctionalInterface
+    interface Locked<T> {
+        T run() throws FsException, IOException;
+    }
+
+    /** Runs a job while no other prune or purge works on some stores. */
+    <T> T locked(List<ArchiveStore> stores, Locked<T> job) throws FsException, IOException {
         List<ObjectStorage.Held> locks = new ArrayList<>();
         try {
             Ownership.requireOwner(volume, stores);
@@ -263,12 +323,7 @@ public final class Prune {
                     Optional.ofNullable(lock(store)).ifPresentOrElse(locks::add, () -> unlocked.add(store));
                 }
             }
-            return options.discardsPast && !options.dryRun && !makesRoom() ? refuse() : decideAndSweep();
-        } catch (FsException | IOException e) {
-            if (!(e instanceof FsException refusal && refusal.errno() == Errno.EBUSY) && !context.isStopped()) {
-                stores.forEach(store -> note(store, null, Reason.of(e)));
-            }
-            throw e;
+            return job.run();
         } catch (CancellationException e) {
             throw new InterruptedIOException(e.getMessage());
         } finally {
@@ -314,7 +369,8 @@ public final class Prune {
         log.plain("cut-off: objects written after " + LocalTimes.text(now - options.minAgeSeconds)
                 + " stay, and so does the past since "
                 + (cutOff > 0 ? LocalTimes.text(cutOff) : "the beginning of the volume"));
-        try (Wants wants = Wants.of(context, _ -> true)) {
+        try (Witness _ = plan.witness;
+                Wants wants = Wants.of(context, _ -> true)) {
             past.read(Math.min(plan.statesCutOff(), cutOff), wants, plan.witness);
             String unknown = whyUnknown(plan, cutOff);
             if (!unknown.isEmpty()) {
@@ -333,6 +389,8 @@ public final class Prune {
                     _ -> {});
             if (options.discardsPast && !options.dryRun) {
                 ArchiveSettings.change(volume, host.clock(), this::withHorizons);
+                String given = "gave up its past up to " + LocalTimes.text(now - options.minPastSeconds);
+                rooms.keySet().forEach(store -> context.journal().note(Event.Kind.POLICY, store.id(), 0, given));
             }
             if (options.discardsPast || options.discardsLost) {
                 plan.witness.readDecisions();
@@ -522,7 +580,7 @@ public final class Prune {
                 Errno.EBUSY, "another prune works on the store " + store.location() + ": wait until it has ended");
     }
 
-    private void checkBeforeDeleting(ArchiveStore store) throws FsException, IOException {
+    void checkBeforeDeleting(ArchiveStore store) throws FsException, IOException {
         checkVolume(store);
         store.checkLocks();
         if (unlocked.contains(store) && store.storage().isLocked(ArchiveStore.PRUNE_LOCK)) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.LocalTimes;
 import org.scoutfs.archive.backend.ObjectException;
 import org.scoutfs.archive.catalog.CatalogCopier;
@@ -23,6 +24,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.History;
+import org.scoutfs.archive.store.JournalDays;
 import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.Need;
@@ -123,6 +125,10 @@ public final class Retirement {
                     transfer.copies, transfer.bytes, past.after(cutOff).size(), transfer.failed + lostStates);
             if (result.failed == 0) {
                 requireSameStores();
+                JournalDays journal = new JournalDays(List.of(store, heir), 0, log::problem);
+                for (String day : journal.days()) {
+                    journal.complete(day, heir);
+                }
                 copyLastStates();
                 setStoreState(KnownStore.State.RETIRED);
                 Handover.takeFromVolume(volume, store);
@@ -305,6 +311,12 @@ public final class Retirement {
             return next;
         });
         context.stores().writeSettings(volume, log);
+        context.journal()
+                .note(
+                        Event.Kind.POLICY,
+                        store.id(),
+                        0,
+                        state.word() + " into " + context.stores().shown(heir.id()));
     }
 
     private void requireActiveHeir(ArchiveSettings present) throws FsException {

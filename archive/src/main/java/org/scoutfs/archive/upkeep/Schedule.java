@@ -13,6 +13,7 @@ import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.History;
 import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.PruneState;
+import org.scoutfs.archive.store.Trend;
 import org.scoutfs.archive.store.VerifyState;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.FsException;
@@ -68,6 +69,9 @@ public final class Schedule {
         if (!due.isEmpty()) {
             verify(due);
         }
+        if (!due.isEmpty()) {
+            report(stores, now);
+        }
         // A prune that has failed is tried again each day.
         if (prunes && allAnswer && KeepPast.letsAgentsPrune(settings) && isDue(pruned, VERIFY_SECONDS, now)) {
             pruned = now;
@@ -75,6 +79,22 @@ public final class Schedule {
                     .run(stores)
                     .forEach((store, result) ->
                             context.log().info("pruned " + store.location() + ": " + result.summary(false)));
+        }
+    }
+
+    /** A report reads the whole catalog, which a bucket may bill. So without a directory it is made once a week. */
+    private void report(List<ArchiveStore> stores, long now) throws FsException, IOException {
+        try {
+            Trend.Point last = Trend.read(stores.getFirst().storage()).last();
+            boolean isFree = stores.stream().anyMatch(store -> !store.storage().isRemote());
+            if (last == null
+                    || isDue(last.seconds(), (isFree ? VERIFY_SECONDS : PRUNE_SECONDS) - VERIFY_SECONDS / 2, now)) {
+                Census census = new Census(context, "", (_, _, _) -> {});
+                census.save(census.count());
+            }
+        } catch (IOException e) {
+            Verification.requireRunning(context);
+            context.log().problem("cannot make the report, will try again tomorrow: " + Reason.of(e));
         }
     }
 

@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.JobProgress;
 import org.scoutfs.archive.backend.Leftovers;
 import org.scoutfs.archive.backend.ObjectStorage;
@@ -19,6 +22,7 @@ import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CopyLocation;
 import org.scoutfs.archive.store.FormerVersions;
+import org.scoutfs.archive.store.KeepPast;
 import org.scoutfs.archive.store.LargeName;
 import org.scoutfs.archive.store.Need;
 import org.scoutfs.archive.store.ObjectName;
@@ -66,6 +70,11 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
 
     private volatile Prune.Result result = new Prune.Result(0, 0, 0, 0, 0, 0, PruneState.Condemned.NOTHING);
 
+    /** Null unless this is the sweep of a purge. */
+    private @Nullable LongPredicate purging;
+
+    private long unreached;
+
     /** @param copies the copies of files that go with an object, and are in no other */
     private record Spare(long states, long copies, long bytes) {}
 
@@ -112,6 +121,20 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         }
     }
 
+    /**
+     * Deletes only the copies that a purge has given up, at once, and rewrites each pack that has one.
+     *
+     * @param erased selects the inodes of which no copy should be left
+     * @return the number of objects that still have such copies, or may have some
+     */
+    long erase(LongPredicate erased) throws FsException, IOException {
+        purging = erased;
+        store.implementationOf(Sweeper.class, _ -> sweepContents()).sweep(this);
+        sweepLeftovers();
+        saveRows();
+        return unreached;
+    }
+
     /** Returns false if the store has refused the note of the dropped states. */
     private boolean sweepStates() throws FsException, IOException {
         Set<CatalogState> own =
@@ -133,7 +156,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     private void sweepContents() throws FsException, IOException {
         join.forEachObject((object, wanted, others) -> {
             Verification.requireRunning(context);
-            if (object.modifiedSeconds() > plan.now() - options.minAgeSeconds()) {
+            if (purging == null && object.modifiedSeconds() > plan.now() - options.minAgeSeconds()) {
                 kept(wanted.size());
             } else if (others != null) {
                 sweep(object, wanted, others);
@@ -151,11 +174,14 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         wanted.forEach(row -> staying.put(row.record().object(), row.at()));
         long dead = 0;
         long deadBytes = 0;
+        boolean keepsErased = false;
+        Set<CopyLocation> purged = gate.purged(object, others);
         for (CopyLocation other : others) {
             List<Want> wants = join.wantsOf(other.name());
             CopyLocation copy = wants.isEmpty() ? other : store.identify(object, other);
-            if (stays(object, copy, wants)) {
+            if ((!purged.contains(other) || join.mayBeOnly(copy, wants)) && stays(object, copy, wants)) {
                 staying.putIfAbsent(copy.name(), copy);
+                keepsErased |= purging != null && purging.test(copy.name().ino());
             } else if (!isMoved(copy)) {
                 dead++;
                 deadBytes += Objects.requireNonNull(copy.in()).bytes();
@@ -166,10 +192,11 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             return;
         }
         kept(staying.size());
-        if (object.name().startsWith(PackWriter.PREFIX) && !object.cold()) {
+        unreached += keepsErased || !purged.isEmpty() && object.cold() ? 1 : 0;
+        if (object.name().startsWith(PackWriter.PREFIX) && !object.cold() && (purging == null || !purged.isEmpty())) {
             // A copy that has a row elsewhere was damaged here.
             boolean replaced = wanted.size() + others.size() > staying.size() + dead;
-            shrinker.offer(new PackShrinker.Pack(object, staying, dead, deadBytes), replaced);
+            shrinker.offer(new PackShrinker.Pack(object, staying, dead, deadBytes), replaced || !purged.isEmpty());
         }
     }
 
@@ -194,7 +221,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         if (isTwin && damaged.contains(copy.name().ino()) && !isMoved(copy)) {
             return true;
         }
-        if (object.modifiedSeconds() <= cutOff() || isMoved(copy)) {
+        if (object.modifiedSeconds() <= expiredSeconds() || isMoved(copy)) {
             return false;
         }
         // A young copy goes only if the table shows the gate that it was stored twice.
@@ -209,11 +236,12 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     }
 
     private void sweepUnindexed(ObjectStorage.Info pack, List<Row> wanted) throws FsException, IOException {
-        if (wanted.isEmpty() && join.missing.count() == 0 && pack.modifiedSeconds() <= cutOff()) {
+        if (wanted.isEmpty() && join.missing.count() == 0 && pack.modifiedSeconds() <= expiredSeconds()) {
             spare(pack, new Spare(0, 1, pack.bytes()));
             return;
         }
         kept(Math.max(1, wanted.size()));
+        unreached++;
         line("kept " + Storages.where(store.location(), pack.name()) + " as it is, since its index is cold or damaged");
     }
 
@@ -230,7 +258,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         }
     }
 
-    private void sweepControlData() throws FsException, IOException {
+    private void sweepLeftovers() throws FsException, IOException {
         // A table is written after its object and removed after it, so that a cold pack never loses its index.
         forEach(ObjectStorage.TABLES, table -> {
             String object = table.name().substring(ObjectStorage.TABLES.length());
@@ -250,6 +278,10 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             leftover.visit(probe);
         }
         forEach("tmp/", leftover);
+    }
+
+    private void sweepControlData() throws FsException, IOException {
+        sweepLeftovers();
         forEach(Segment.FOLDER, segment -> {
             if (!plan.past().needsSegment(segment.name()) && segment.modifiedSeconds() < plan.now() - SEGMENT_SECONDS) {
                 spare(segment, new Spare(0, 0, segment.bytes()));
@@ -314,6 +346,11 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             } else if (passed.contains(name) || !options.now()) {
                 // Without the wait, the gate also refuses copies whose records came just now. These are not spare.
                 condemned.add(name, spare.states, spare.copies, spare.bytes);
+            }
+            unreached += deleted.contains(name) ? 0 : 1;
+            if (deleted.contains(name)) {
+                context.journal()
+                        .note(Event.Kind.DELETE, store.id(), object.getKey().bytes(), name);
             }
             if (options.dryRun() && isContents) {
                 line("would remove " + Storages.where(store.location(), name));
@@ -399,7 +436,19 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
 
     @Override
     public long cutOff() {
-        return Math.min(plan.namedSeconds(), Math.min(plan.cutOff(store), plan.now() - options.minAgeSeconds()));
+        return Math.max(expiredSeconds(), KeepPast.purged(plan.settings(), store.id()));
+    }
+
+    /** Returns the Unix time up to which keep-past keeps no copy that was written. */
+    private long expiredSeconds() {
+        return purging != null
+                ? 0
+                : Math.min(plan.namedSeconds(), Math.min(plan.cutOff(store), plan.now() - options.minAgeSeconds()));
+    }
+
+    /** Notes a pack that is cold, although its listing does not say so. */
+    void leftCold() {
+        unreached++;
     }
 
     @Override
@@ -408,7 +457,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
     }
 
     @Override
-    public boolean isWanted(CopyLocation copy) throws FsException, IOException {
+    public boolean isWanted(CopyLocation copy, long seconds) throws FsException, IOException {
         List<Want> wants = join.wantsOf(copy.name());
         for (Want want : wants) {
             CopyLocation at = join.locate(want);
@@ -421,8 +470,9 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             return true;
         }
         Witness.Version asked = Witness.Version.of(copy.name());
-        return plan.witness().claims(store.id(), List.of(asked), true).getOrDefault(asked, List.of()).stream()
-                .anyMatch(claim -> claim.records().isEmpty());
+        Witness witness = plan.witness();
+        return witness.claims(store.id(), seconds, List.of(asked), true).getOrDefault(asked, List.of()).stream()
+                .anyMatch(claim -> claim.records().isEmpty() || witness.isPurged(store.id(), seconds));
     }
 
     @Override
@@ -450,6 +500,8 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         result = result.plus(copies, bytes, 0, 0, 0, 0);
         if (options.dryRun() && copies > 0) {
             line("would give up " + Counted.of(copies, "object") + " in " + what);
+        } else if (copies > 0) {
+            context.journal().note(Event.Kind.DELETE, store.id(), bytes, Counted.of(copies, "object") + " in " + what);
         }
     }
 

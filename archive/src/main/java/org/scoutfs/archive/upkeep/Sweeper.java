@@ -19,8 +19,12 @@ public interface Sweeper {
 
         boolean isDryRun();
 
-        /** Returns whether a file or a state wants a copy, or may come to. Its digest and its length are not needed. */
-        boolean isWanted(CopyLocation copy) throws FsException, IOException;
+        /**
+         * Returns whether a file or a state wants a copy, or may come to. Its digest and its length are not needed.
+         *
+         * @param seconds the Unix time at which the store got it
+         */
+        boolean isWanted(CopyLocation copy, long seconds) throws FsException, IOException;
 
         /** Condemns a part of a spare copy, and returns whether that has been spare for long enough to be given up. */
         boolean condemn(String name, long copies, long bytes) throws IOException;
@@ -37,4 +41,11 @@ public interface Sweeper {
     }
 
     void sweep(Job job) throws FsException, IOException;
+
+    /**
+     * Deletes what a store has cached of its media. Returns what a purge leaves on them, with the remedy; or nothing.
+     */
+    default String finishPurge(ArchiveStore store, String name) throws IOException {
+        return "";
+    }
 }

@@ -212,10 +212,15 @@ public final class Verification {
         private final Wants wants;
         private final @Nullable InodeSet named;
 
+        /** A later purge may erase what the states want that this run has read. */
+        private final long purgedSeconds;
+
         private @Nullable Join join;
         private @Nullable CopyScan scan;
 
-        StoreRun(ArchiveStore store, Options options, Wants wants, @Nullable InodeSet named) throws IOException {
+        StoreRun(ArchiveStore store, Options options, Wants wants, @Nullable InodeSet named)
+                throws FsException, IOException {
+            this.purgedSeconds = KeepPast.purged(ArchiveSettings.read(volume), store.id());
             this.store = store;
             this.options = options;
             this.wants = wants;
@@ -253,7 +258,9 @@ public final class Verification {
         /** @param keepPast that of a store, if it is longer than the one of the volume; else 0 */
         void verifyCopies(Past past, long keepPast, boolean hasPast) throws FsException, IOException {
             // A run may take weeks, and prune may meanwhile remove the copies of the states that expire.
-            findings.excuse(want -> promise(past, keepPast).of(want) == Duty.NONE || isDroppedNow(want));
+            findings.excuse(want -> promise(past, keepPast).of(want) == Duty.NONE
+                    || isDroppedNow(want)
+                    || KeepPast.purged(ArchiveSettings.read(volume), store.id()) != purgedSeconds);
             join = Join.of(store, wants, promise(past, keepPast), named == null);
             for (String segment : join.damagedSegments()) {
                 if (options.repair) {

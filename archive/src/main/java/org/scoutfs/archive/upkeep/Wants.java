@@ -85,6 +85,12 @@ public final class Wants implements AutoCloseable {
 
     /** Adds what all files of the volume want, and shows them to a caller. */
     public void readFiles(Volume volume, VolumeIndexes.Failed failed, Files seen) throws FsException, IOException {
+        readFiles(volume, failed, seen, _ -> {});
+    }
+
+    /** @param changed gets the inodes that have changed lately, some of which {@code seen} has got too */
+    void readFiles(Volume volume, VolumeIndexes.Failed failed, Files seen, Files changed)
+            throws FsException, IOException {
         volume.sync();
         long stable = volume.stableSeq();
         ChangeIndex index = new ChangeIndex(volume, ChangeIndex.START);
@@ -92,11 +98,10 @@ public final class Wants implements AutoCloseable {
             seen.batch(readFiles(volume, some, failed));
         }
         // The index lacks the files that are being written, and the last transactions.
-        readChanges(volume, stable, failed);
+        readFiles(volume, changedSince(volume, stable), failed, changed);
     }
 
-    /** Adds what the files want that have changed after a seq. A state of that seq has the others. */
-    void readChanges(Volume volume, long seq, VolumeIndexes.Failed failed) throws FsException, IOException {
+    private static InodeSet changedSince(Volume volume, long seq) throws FsException, IOException {
         InodeSet changed = new InodeSet();
         try (CommittedChanges changes = volume.changes()) {
             if (changes != null) {
@@ -110,14 +115,12 @@ public final class Wants implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while the last changes were read");
         }
-        readFiles(volume, changed, failed, _ -> {});
+        return changed;
     }
 
     void readFiles(Volume volume, InodeSet files, VolumeIndexes.Failed failed, Files seen)
             throws FsException, IOException {
-        for (List<Long> some = files.list(0, 1024); !some.isEmpty(); some = files.list(some.getLast() + 1, 1024)) {
-            seen.batch(readFiles(volume, some, failed));
-        }
+        files.forEach(1024, some -> seen.batch(readFiles(volume, some, failed)));
     }
 
     private List<FileFacts> readFiles(Volume volume, List<Long> some, VolumeIndexes.Failed failed)

@@ -56,7 +56,7 @@ import org.scoutfs.host.Host;
  * Says which states may go, and who wants one data version of one inode. It lists the states once, and reads the files
  * each time. Not thread-safe.
  */
-public final class Witness {
+public final class Witness implements AutoCloseable {
     private static final int GROUP = 1024;
 
     /** The most states that are asked about the moment of the cut-off. More have it only if a clock was behind. */
@@ -92,6 +92,11 @@ public final class Witness {
     private long cutOff;
     private @Nullable CatalogState seen;
 
+    /** For a purge, the files that it takes out of each store because of their rules; else null. */
+    private @Nullable Map<Long, InodeSet> barred;
+
+    private @Nullable NamedVersions named;
+
     /** One data version of one inode. */
     public record Version(long ino, long number) {
         public static Version of(ObjectName name) {
@@ -114,11 +119,10 @@ public final class Witness {
      */
     public Witness(@Nullable Volume volume, List<ArchiveStore> stores, Host host) throws FsException, IOException {
         this.volume = volume;
-        this.stores = stores;
-        this.catalogs = stores.stream()
+        this.stores = stores.stream()
                 .sorted(Comparator.comparing(store -> store.storage().isRemote()))
-                .map(store -> store.catalog(host))
                 .toList();
+        this.catalogs = this.stores.stream().map(store -> store.catalog(host)).toList();
         this.now = host.clock().wallTime().seconds();
         this.stableSeq = volume == null ? 0 : volume.stableSeq();
         CatalogMark mark = volume == null ? null : CatalogMark.read(volume);
@@ -132,6 +136,7 @@ public final class Witness {
                     .forEach((state, stored) -> states.merge(state, Math.max(stored, state.unixSeconds()), Math::min));
         }
 
+        states.keySet().retainAll(Set.copyOf(CatalogState.current(states.keySet())));
         for (List<CatalogState> history : Catalog.histories(states.keySet())) {
             long end = mark != null && mark.history().equals(history.getLast().history())
                     ? Long.MAX_VALUE
@@ -162,6 +167,26 @@ public final class Witness {
         return this;
     }
 
+    /**
+     * Makes this the witness of a purge, for which no past has expired.
+     *
+     * @param files by store, those whose copies there are not kept for the records of other stores
+     */
+    Witness ofPurge(Map<Long, InodeSet> files) {
+        barred = files;
+        return this;
+    }
+
+    /** Returns whether a copy that a store got at this Unix time stays, even if nobody has a claim to it. */
+    boolean isYoung(long store, long seconds) {
+        return (barred != null || seconds > cutOff(store)) && seconds > KeepPast.purged(settings, store);
+    }
+
+    /** Returns whether only a purge has ended that time. Any state may then want the copy, so all are asked. */
+    boolean isPurged(long store, long seconds) {
+        return (barred != null || seconds > cutOff(store)) && seconds <= KeepPast.purged(settings, store);
+    }
+
     private long endOf(CatalogState state) {
         return states.entrySet().stream()
                 .filter(other -> other.getKey().follows(state))
@@ -179,6 +204,22 @@ public final class Witness {
     /** Returns whether a state may be deleted. */
     public boolean mayGo(CatalogState state) throws FsException, IOException {
         return isSuperseded(state) || isGivenUp(state);
+    }
+
+    /** Returns whether a purge has given a store a sound state in place of one. */
+    boolean isReplaced(CatalogState state, ArchiveStore store) throws IOException {
+        Catalog catalog = catalogs.get(stores.indexOf(store));
+        CatalogState first = new CatalogState(state.history(), 0, state.number(), 0, 0);
+        for (CatalogState other : states.tailMap(first).keySet()) {
+            if (other.follows(state)) {
+                break;
+            }
+            if (other.replaces(state) && catalog.has(other)) {
+                CatalogLookup _ = catalog.lookup(other);
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isSuperseded(CatalogState state) {
@@ -318,17 +359,21 @@ public final class Witness {
     }
 
     /**
-     * Returns the claims to each of some versions that a store got before its {@link #cutOff}.
+     * Returns the claims to each of some versions whose copies are not {@linkplain #isYoung young}.
      *
+     * @param seconds the Unix time at which the store got the copies
      * @param asksStates false if a full store gives up what only the latest state has
      * @throws IOException also if a state is missing or damaged, because it may want any version
      */
-    public Map<Version, List<Claim>> claims(long store, Collection<Version> versions, boolean asksStates)
+    public Map<Version, List<Claim>> claims(long store, long seconds, Collection<Version> versions, boolean asksStates)
             throws FsException, IOException {
         Map<Version, List<Claim>> claims =
                 new TreeMap<>(Comparator.comparingLong(Version::ino).thenComparingLong(Version::number));
         versions.forEach(version -> claims.put(version, new ArrayList<>()));
-        for (CatalogState state : asksStates ? asked(store) : List.<CatalogState>of()) {
+        if (isPurged(store, seconds)) {
+            askSegments(store, claims);
+        }
+        for (CatalogState state : asksStates && !isPurged(store, seconds) ? asked(store) : List.<CatalogState>of()) {
             for (Map.Entry<Version, List<Claim>> version : claims.entrySet()) {
                 ask(state, tree -> claimOf(state, tree, store, version.getKey()))
                         .ifPresent(version.getValue()::add);
@@ -340,6 +385,48 @@ public final class Witness {
             askFiles(store, some, claims);
         }
         return claims;
+    }
+
+    private void askSegments(long store, Map<Version, List<Claim>> claims) throws FsException, IOException {
+        // This throws if a state is missing.
+        List<CatalogState> some = asked(store);
+        if (some.isEmpty()) {
+            throw unknown("the catalog has no state");
+        }
+        if (named == null) {
+            named = new NamedVersions(
+                    catalogs,
+                    states.keySet().stream()
+                            .filter(state -> !expected.isDropped(state))
+                            .toList());
+        }
+        for (Map.Entry<Version, List<Claim>> one : claims.entrySet()) {
+            Version version = one.getKey();
+            List<ArchiveRecord> records = counting(store, named.records(version.ino, version.number));
+            CatalogInode last = ask(some.getLast(), tree -> Optional.ofNullable(tree.lookup.inode(version.ino)))
+                    .orElse(null);
+            // A later state may have the record of a copy that was being made.
+            boolean mayCome = last != null
+                    && !isBarred(store, version.ino)
+                    && isLatest(version, ArchiveRecord.valid(version.ino, last));
+            if (!records.isEmpty() || mayCome) {
+                one.getValue().add(new Claim("a state", records, false));
+            }
+        }
+    }
+
+    private boolean isBarred(long store, long ino) {
+        InodeSet files = barred == null ? null : barred.get(store);
+        return files != null && files.contains(ino);
+    }
+
+    /** Returns those of some records that keep a copy in a store. */
+    private List<ArchiveRecord> counting(long store, List<ArchiveRecord> records) {
+        return records.stream()
+                .filter(record -> !isBarred(store, record.object().ino())
+                        || record.store() == store
+                        || settings.isRetiredInto(record.store(), store))
+                .toList();
     }
 
     private Optional<Claim> claimOf(CatalogState state, Tree tree, long store, Version version)
@@ -388,6 +475,13 @@ public final class Witness {
             }
             List<ArchiveRecord> records =
                     file == null ? List.of() : recordsOf(version, store, ArchiveRecord.valid(file));
+            if (file != null
+                    && isBarred(store, version.ino)
+                    && counting(store, records).isEmpty()
+                    && (file.stat().offlineBlocks() == 0
+                            || !ArchiveRecord.copies(file).isEmpty())) {
+                continue;
+            }
             // A file without a name cannot be asked, and a program may still be reading it.
             if (file == null
                     ? Arrays.binarySearch(groups.get(group), version.ino) >= 0
@@ -476,6 +570,13 @@ public final class Witness {
             if (at.isInPack()) {
                 packs.add(at.object());
             }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (named != null) {
+            named.close();
         }
     }
 }

@@ -32,6 +32,7 @@ import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Stamps;
 import org.scoutfs.archive.past.HistoryAnswers;
 import org.scoutfs.archive.past.HistoryQuestions;
@@ -284,7 +285,8 @@ final class CatalogSite implements AutoCloseable {
     /** Returns the last contents of a name up to a Unix time, as {@code undelete} finds them in one store's catalog. */
     String undelete(long id, String name, long latestSeconds) throws FsException, IOException {
         StoreSet stores = StoreSet.of(List.of(store(id)), second.node.host);
-        List<Answerer> answerers = HistoryAnswers.of(volume(), stores, lines::write);
+        List<Answerer> answerers = HistoryAnswers.of(new ArchiveContext(
+                volume(), stores, new AgentLog(new PrintWriter(lines, true), new PrintWriter(lines, true), false)));
         HistoryQuestions agent = new HistoryQuestions((kind, question) -> answerers.stream()
                 .filter(answerer -> answerer.kind().equals(kind))
                 .findFirst()

@@ -45,7 +45,8 @@ class InheritedPastTest {
                 remove(v, "/after", after);
                 f.awaitState(B);
 
-                assertThat(deleted(HistoryAnswers.of(v.volume, f.context().stores(), v.log::problem)))
+                assertThat(deleted(HistoryAnswers.of(
+                                new ArchiveContext(v.volume, f.context().stores(), v.log))))
                         .containsExactlyInAnyOrder("after", "before");
             });
         }

@@ -11,6 +11,9 @@ public interface FieldSink {
 
     void signed(String name, long value);
 
+    /** Notes a field whose value is not known. Only a table has a place for it. */
+    default void unknown(String name) {}
+
     void flag(String name, boolean value);
 
     void texts(String name, List<String> values);

@@ -15,6 +15,11 @@ public interface Output {
         return json ? json(out) : new TextOutput(out);
     }
 
+    /** Comma-separated values for {@code out}, which it never closes. */
+    static Output csv(PrintWriter out) {
+        return new CsvOutput(out);
+    }
+
     void row(Row row);
 
     /** Lines that only a person needs: headings and sums over what the rows say already. */

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.scoutfs.libc.ProcessFiles;
 import org.scoutfs.libc.ShownText;
 
 /** Names of this host's users. Those that only a directory service knows stay numbers: it may not answer. */
@@ -23,6 +24,17 @@ public record Users(Map<Integer, String> names) {
             // there are numbers
         }
         return new Users(names);
+    }
+
+    /** Returns the user who has logged in, whom the kernel keeps across su and sudo; -1 if there is none. */
+    public static long loggedIn() {
+        try {
+            long uid = Long.parseLong(
+                    ProcessFiles.PROC.read(ProcessFiles.SELF, "loginuid").strip());
+            return (int) uid == -1 ? -1 : uid;
+        } catch (IOException e) {
+            return -1;
+        }
     }
 
     public String name(int uid) {

@@ -598,7 +598,18 @@ tests:
         values: 0x10 1x10 0x10
       - series: 'scoutfs_archive_trouble{trouble="releasing", store="/tape", instance="a:1"}'
         values: 0x10 1x10 0x10
+      - series: 'scoutfs_archive_trouble{trouble="nearly_full", store="/tape", instance="a:1"}'
+        values: 0x10 1x10 0x10
     alert_rule_test:
+      - alertname: ScoutfsArchiveStoreLow
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, store: /tape}
+            exp_annotations:
+              summary: "/tape: the store will soon be full"
+              description: "Enlarge it, or shorten keep-past. 'scoutfs archive report -p MOUNT' shows whose files it has."
+      - alertname: ScoutfsArchiveStoreLow
+        eval_time: 1m40s
       - alertname: ScoutfsArchiveStoreFails
         eval_time: 40s
       - alertname: ScoutfsArchiveStoreFails

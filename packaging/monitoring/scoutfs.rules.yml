@@ -315,6 +315,15 @@ groups:
           description: "Mount the store, or start its server; 'scoutfs status' shows the cause."
 
       # Every host that looks at the store says the same.
+      - alert: ScoutfsArchiveStoreLow
+        expr: max by (store) (scoutfs_archive_trouble{trouble="nearly_full"}) == 1
+        for: 4s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.store }}: the store will soon be full"
+          description: "Enlarge it, or shorten keep-past. 'scoutfs archive report -p MOUNT' shows whose files it has."
+
       - alert: ScoutfsArchiveStoreFails
         expr: max by (store) (scoutfs_archive_trouble{trouble="store"}) == 1
         for: 4s

@@ -41,9 +41,9 @@ class CommandModelTest {
     }
 
     @Test
-    void atMost55CommandsStandBesideThoseOfTheModule() {
+    void atMost58CommandsStandBesideThoseOfTheModule() {
         assertThat(commands.stream().map(CommandModelTest::name).filter(name -> !OF_MODULE.contains(name)))
-                .hasSizeLessThanOrEqualTo(55);
+                .hasSizeLessThanOrEqualTo(58);
     }
 
     @Test

@@ -7,12 +7,12 @@
  * migrate   the stores of earlier versions
  * tape      stores whose contents are on cartridges
  * agent     the loops of the agent, and the status of the archive
- * upkeep    verifying, repairing, pruning and retiring stores, and the gate before each deletion
+ * upkeep    verifying, repairing, counting, pruning, purging and retiring stores, and the gate before each deletion
  * past      earlier files and volumes: listing and restoring them
  * copy      copying files from the volume into a store
  * space     releasing files, and staging them again
  * rules     which rule applies to a file, which copies it needs, and the marks that say so
- * hosts     the roster of the agents, and the work that they share
+ * hosts     the roster of the agents, the work that they share, and the journal
  * store     the stores of a volume: their settings and objects, the records that lead there, and the reader
  * catalog   names and attributes at many moments
  * volume    access to files by inode number, and the mailbox

@@ -62,7 +62,16 @@ public final class TestStatus {
         ArchiveProgress.Reports reports =
                 new ArchiveProgress.Reports(0, List.of(report(0, true, false).with(0, rates)), List.of());
         return new ArchiveProgress(
-                store, fsid, agent, troubles, reports, null, PruneState.NONE, false, space, Trend.NONE);
+                store,
+                fsid,
+                agent,
+                troubles,
+                reports,
+                null,
+                PruneState.NONE,
+                false,
+                space,
+                new Trend(List.of(new Trend.Point(0, 2L << 40, 0, 0, 0))));
     }
 
     /** Returns a line {@code KIND_problem TEXT} for each named trouble of an agent. */

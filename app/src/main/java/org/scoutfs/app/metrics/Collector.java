@@ -160,6 +160,7 @@ final class Collector {
             samples.add(Metric.ARCHIVE_SIZE, labels, space.sizeBytes());
             samples.add(Metric.ARCHIVE_ROOM, labels, space.roomBytes());
         });
+        store.holdsBytes().ifKnown(bytes -> samples.add(Metric.ARCHIVE_HOLDS, labels, bytes));
         store.verifiedSeconds().ifKnown(seconds -> samples.add(Metric.ARCHIVE_VERIFIED, labels, seconds));
         store.hosts()
                 .flatMap(StoreHosts::reaching)

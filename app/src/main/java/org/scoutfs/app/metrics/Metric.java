@@ -155,6 +155,7 @@ public enum Metric {
     ARCHIVE_STORE(Type.INFO, "archive_store", "The name and state of a store that is in use.", "name, state"),
     ARCHIVE_SIZE(
             Type.GAUGE, "archive_store_size_bytes", "Size of the store's file system; missing for buckets and tape."),
+    ARCHIVE_HOLDS(Type.GAUGE, "archive_store_holds_bytes", "What the store held at the last report."),
     ARCHIVE_ROOM(Type.GAUGE, "archive_store_room_bytes", "What is free for contents in that file system."),
     ARCHIVE_VERIFIED(
             Type.GAUGE,

@@ -117,7 +117,11 @@ class LogCommandTest {
             {"time":1800000300,"change":"there","ino":2000,"type":"regular","mode":2536,"uid":1000,"gid":100,"size":5,"mtime":1800000000,"archived":true}
             {"time":1800000360,"change":"removed","ino":2000}
             """);
-        assertThat(log("/").out().lines()).hasSize(1);
+        assertThat(log("/").out().lines().skip(1))
+                .containsExactly(
+                        "2027-01-15 08:02:00  files: 0 changed, 0 removed, 1 added since 2027-01-15 08:01:00",
+                        "2027-01-15 08:03:00  files: 0 changed, 1 removed, 1 added since 2027-01-15 08:02:00",
+                        "2027-01-15 08:05:00  files: 0 changed, 1 removed, 0 added since 2027-01-15 08:04:00");
     }
 
     @Test

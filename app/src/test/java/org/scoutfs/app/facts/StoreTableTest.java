@@ -50,8 +50,8 @@ class StoreTableTest {
 
         assertThat(lines(store))
                 .containsExactly(
-                        "STORE  STATE   NOT ARCHIVED  AGENT     SIZE     ROOM     VERIFIED  REACHED BY    PLACE",
-                        "cold   active  nothing       on host1  8.0 TiB  3.0 TiB  never     host1, host2  /cold");
+                        "STORE  STATE   NOT ARCHIVED  AGENT     HOLDS    ROOM     VERIFIED  REACHED BY    PLACE",
+                        "cold   active  nothing       on host1  2.0 TiB  3.0 TiB  never     host1, host2  /cold");
         assertThat(problems(store)).isEmpty();
     }
 

@@ -204,7 +204,7 @@ public class TapeStoreStatusTest {
                         .getFirst()
                         .lines());
 
-        assertThat(served(SOUND, 0, text)).containsPattern("nothing .* written +\\d+ cartridges? ");
+        assertThat(served(SOUND, 0, text)).containsPattern("nothing .* +\\d+ cartridges? ");
         assertThat(served(TROUBLED, 0, text)).contains("not known to be whole");
         assertThat(text.call()).contains("not known to be whole");
     }

@@ -77,6 +77,37 @@ recover_far() {
     says 'patients/list'
     fails grep -rqa STAYS-ON-SITE far
 }
+# Prints the owner, the number and the bytes of the model's files, without what these arguments of find leave out.
+model_sums() { find model "$@" -type f -printf '%U %i %s\n' | sort -u | awk '{n[$1]++; s[$1] += $3} END {for (u in n) print u, n[u], s[u]}' | sort; }
+# Prints the given expression of the columns c["NAME"] for each row of the report that was said.
+reported() { tr -d '\r' < said | awk -F , 'NR == 1 {split($0, h)} NR > 1 && NF > 9 {for (i in h) c[h[i]] = $i; print '"$1"'}' | sort; }
+report_equals_model() {
+    "${host_keys[@]}" "${launcher[@]}" archive report --fresh --csv > said 2> report.log
+    diff <(model_sums) <(reported 'c["uid"], c["files"], c["bytes"]')
+    diff <(model_sums -name scratch -prune -o | cut -d ' ' -f 1,3) <(reported 'c["uid"], c["bytes_in_'"$1"'"] - c["past_bytes_in_'"$1"'"]')
+    diff <(model_sums \( -name scratch -o -name patients \) -prune -o | cut -d ' ' -f 1,3) <(reported 'c["uid"], c["bytes_in_far"] - c["past_bytes_in_far"]')
+}
+# Prints the folders of a directory and of the bucket that have a word in a name or an object, decrypted and unpacked.
+folders_with() {
+    rm -rf copy
+    mc mirror -q owner/tape/volume1 copy > said
+    python3 - "$@" copy << 'END'
+import gzip, pathlib, struct, subprocess, sys, zlib
+found = set()
+for path in (path for top in sys.argv[2:] for path in pathlib.Path(top).rglob("*") if path.is_file()):
+    data = path.read_bytes()
+    if data.startswith(b"age-encryption.org"):
+        data = subprocess.check_output(["age", "-d", "-i", "vault/far.key", path])
+    parts, at = [bytes(path), gzip.decompress(data) if path.suffix == ".gz" else data], 0
+    while path.parent.name in ("segments", "table") and at < len(data) - 36:
+        stored, unpacked = struct.unpack_from("<II", data, at + 4)
+        parts += [zlib.decompress(data[at + 13:at + 13 + stored])] if stored != unpacked else []
+        at += 13 + stored
+    if any(sys.argv[1].encode() in part for part in parts):
+        found.add("/".join(path.parts[:2]))
+print(*sorted(found))
+END
+}
 
 step 'Set up (archive-s3.md, encryption.md, stores.md, rules.md)'
 mkdir one two drill keys vault cold next found
@@ -136,6 +167,11 @@ echo odd > model/projects/b/$'new\nline \xe4'
 ln model/projects/report model/projects/b/link
 ln -s ../report model/projects/b/symlink
 chown -R 1234:99 model/projects/a
+mkdir model/LEAVER-home
+seq -f 'LEAVER-%g' 200000 > model/LEAVER-home/LEAVER-large
+echo LEAVER-bytes > model/LEAVER-home/LEAVER-small
+setfattr -n user.note -v LEAVER-note model/LEAVER-home/LEAVER-small
+chown -R 4321 model/LEAVER-home
 setfacl -m u:1234:r model/projects/report
 setfattr -n user.note -v confidential model/projects
 rsync -aHAXS --numeric-ids --whole-file model/ one/ > said 2>&1
@@ -152,6 +188,7 @@ archive verify --all
 await all_is_well
 fails grep -rqa NEVER-ARCHIVED cold
 equal model two
+report_equals_model cold
 save_state
 first=$(now)
 cp -a model model.first
@@ -162,6 +199,10 @@ change 'rm projects/a/7 projects/a/8 patients/gone && mv projects/a/9 projects/b
 save_state
 start_agents
 archive prune
+report_equals_model cold
+reported 'c["uid"], c["past_bytes"], c["past_bytes_in_cold"], c["past_bytes_in_far"]' | grep -qxE "1234( $(cat model.first/projects/a/[789] | wc -c)){3}"
+archive log one/projects
+says 'files: . changed, [1-3] removed'
 for stores in --path=one --store=$bucket --store=cold; do
     archive log "$stores" one/projects/a/7
     says removed
@@ -239,7 +280,25 @@ await all_archived
 archive prune --now
 archive verify --all
 await all_is_well
+
+step 'Answer for the data (reports.md, purge.md)'
+archive journal
+for event in 'archive +(one|two) .* far .*/projects/a/7$' 'release .*/scans/' 'recall .*/scans/' 'undelete .* root .*/projects/a/8' 'repair .* far ' 'policy .* root .*rules'; do
+    says "  $event"
+done
+change 'rm -r LEAVER-home'
+[[ $(folders_with LEAVER- next) == 'copy/catalog copy/journal copy/objects copy/packs next/catalog next/journal next/objects next/packs' ]]
+fails archive purge --owner 4321
+says 'would erase 2 removed files'
+archive purge --owner 4321 --force || (($? == 3))
+says 'not reached: store far: its bucket keeps the earlier versions'
+says 'not reached: store cold: it is retired'
+rm -r model.first/LEAVER-home
+report_equals_model next
+archive verify --all
+await all_is_well
 save_state
+[[ -z $(folders_with LEAVER- next) ]]
 unmount_hosts
 scoutfs check meta data
 

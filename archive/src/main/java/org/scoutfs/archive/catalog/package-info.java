@@ -19,7 +19,9 @@
  * <h2>What holds at any moment</h2>
  *
  * <ol>
- *   <li>States and segments never change, and have the same names in all stores. So any copy can replace another.
+ *   <li>States and segments never change, and have the same names in all stores. So any copy can replace another. A
+ *       purge writes new ones ({@link org.scoutfs.archive.catalog.CatalogRewriter}), and the old ones then do not
+ *       count.
  *   <li>A state is whole: its segments were durable in the store before it was written, and stay while it is there.
  *   <li>Within a history, an inode number means one file, and the states have consecutive numbers. A number that no
  *       store has, and that prune has not dropped, is a lost state.

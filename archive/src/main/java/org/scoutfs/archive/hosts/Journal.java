@@ -125,6 +125,12 @@ public record Journal(Volume volume, StoreSet stores, AgentLog log) {
         try {
             name();
             String failure = tryToWrite();
+            long lost = failure.isEmpty() ? pending.lost.getAndSet(0) : 0;
+            if (lost > 0) {
+                note(Event.Kind.GAP, 0, 0, Counted.of(lost, "event is", "events are") + " missing");
+                name();
+                failure = tryToWrite();
+            }
             if (!failure.isEmpty() && !failure.equals(pending.failure)) {
                 log.problem("the journal lacks the latest events, since no store takes them: " + failure);
             }
@@ -147,10 +153,6 @@ public record Journal(Volume volume, StoreSet stores, AgentLog log) {
             String why = targets.isEmpty() ? "" : put(targets, day.getKey(), day.getValue());
             pending.named.addAll(why.isEmpty() ? List.of() : day.getValue());
             failure = why.isEmpty() ? failure : why;
-        }
-        long lost = failure.isEmpty() ? pending.lost.getAndSet(0) : 0;
-        if (lost > 0) {
-            note(Event.Kind.GAP, 0, 0, Counted.of(lost, "event is", "events are") + " missing");
         }
         return failure;
     }

@@ -198,21 +198,10 @@ public final class Purge {
         }
         left.clear();
         if (misplaced.staying > 0) {
-            left.add(Counted.of(misplaced.staying, "misplaced copy stays", "misplaced copies stay") + ": each is on"
-                    + " tape, or its"
-                    + " file lacks a"
-                    + " sound copy"
-                    + " elsewhere. See"
-                    + " 'scoutfs"
-                    + " archive report"
-                    + " --files', and"
-                    + " repeat this"
-                    + " when the files"
-                    + " have their"
-                    + " copies. A copy"
-                    + " leaves the"
-                    + " tape only with"
-                    + " its file");
+            String count = Counted.of(misplaced.staying, "misplaced copy stays", "misplaced copies stay");
+            left.add(count + ": each is on tape, or its file lacks a sound copy elsewhere. See 'scoutfs archive report"
+                    + " --files', and repeat this when the files have their copies. A copy leaves the tape only"
+                    + " with its file");
         }
         return misplaced.barred;
     }
@@ -472,14 +461,10 @@ public final class Purge {
 
     private void noteLeft(ArchiveStore store, long objects, long problems) throws IOException {
         if (objects > 0) {
-            left.add("store " + name(store) + ": " + Counted.of(objects, "object") + " may still have erased contents."
-                    + " A pack is cold or damaged, or a"
-                    + " program has a removed file open."
-                    + " Restore cold packs with 'scoutfs"
-                    + " archive verify --all"
-                    + " --restore-cold --repair', end"
-                    + " such programs, and repeat this"
-                    + " purge");
+            String count = "store " + name(store) + ": " + Counted.of(objects, "object");
+            left.add(count + " may still have erased contents. A pack is cold or damaged, or a program has a removed"
+                    + " file open. Restore cold packs with 'scoutfs archive verify --all --restore-cold"
+                    + " --repair', end such programs, and repeat this purge");
         } else if (problems > 0) {
             left.add("store " + name(store) + ": " + Counted.of(problems, "problem is", "problems are")
                     + " named above. Remove the cause, and repeat this purge");

@@ -11,11 +11,13 @@
  * Verification   reads the copies (ReadRound, CopyScan), and gives the missing and damaged ones to Fill
  * Retirement     has Fill give the heir all that the old store holds
  * Prune          condemns what is spare (Sweep), and deletes what was condemned days ago (Condemned)
+ * Purge          takes files out of all states (Erasure) and out of stores (MisplacedCopies), and sweeps
+ * Census         adds up the rows for a Report
  * Sweeper        lists the copies of a store on tape for Sweep, and notes those that it gives up
  * Schedule       says when an agent does these
  * </pre>
  *
- * <p>Only prune takes locks, because all else only adds objects. Each of its deletions has to pass
+ * <p>Only prune and purge take locks, because all else only adds objects. Each of its deletions has to pass
  * {@link org.scoutfs.archive.upkeep.Gate}, which believes nothing of the join. The volume is synced before a deletion,
  * so that a power failure cannot revive a record that prune saw as gone.
  *

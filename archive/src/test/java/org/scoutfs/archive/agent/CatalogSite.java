@@ -3,6 +3,7 @@ package org.scoutfs.archive.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,24 +26,32 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.AgentLog;
+import org.scoutfs.archive.Event;
 import org.scoutfs.archive.TestStores;
 import org.scoutfs.archive.backend.DirectoryStorage;
 import org.scoutfs.archive.backend.ObjectStorage;
 import org.scoutfs.archive.catalog.Catalog;
 import org.scoutfs.archive.catalog.CatalogLookup;
 import org.scoutfs.archive.catalog.CatalogState;
+import org.scoutfs.archive.catalog.RecordCursor;
+import org.scoutfs.archive.catalog.Segment;
 import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.hosts.Stamps;
 import org.scoutfs.archive.past.HistoryAnswers;
 import org.scoutfs.archive.past.HistoryQuestions;
+import org.scoutfs.archive.past.ListedFile;
+import org.scoutfs.archive.rules.StoredRules;
 import org.scoutfs.archive.store.ArchiveRecord;
 import org.scoutfs.archive.store.ArchiveSettings;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.CatalogMark;
+import org.scoutfs.archive.store.JournalDays;
 import org.scoutfs.archive.store.KnownStore;
 import org.scoutfs.archive.store.Setting;
+import org.scoutfs.archive.store.StoreOpener;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.Answerer;
 import org.scoutfs.archive.volume.EmbeddedVolume;
@@ -51,6 +61,7 @@ import org.scoutfs.bulk.FileFacts;
 import org.scoutfs.catalog.CatalogEntries;
 import org.scoutfs.catalog.CatalogInode;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fs.AttributeChanges;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Modes;
 import org.scoutfs.fs.OpenFile;
@@ -89,6 +100,9 @@ final class CatalogSite implements AutoCloseable {
 
     /** The requests of the agents, as {@code STORE METHOD NAME}. */
     final List<String> requests = new ArrayList<>();
+
+    /** After so many more writes and deletions, all further ones fail. */
+    long writesLeft = Long.MAX_VALUE;
 
     /** How long the stores take for an object with contents. */
     double copySeconds;
@@ -188,12 +202,71 @@ final class CatalogSite implements AutoCloseable {
         }
     }
 
-    /** Creates a file in the root, or overwrites it. */
+    /** Returns the stores of the volume as a command opens them. Their requests count, and meet the faults. */
+    ArchiveContext context() throws FsException, IOException {
+        ArchiveSettings settings = ArchiveSettings.read(volume());
+        StoreSet stores = new StoreOpener(second::open, host(), StoreSet.TIMEOUT_NANOS)
+                .openKnown(settings)
+                .toSet(settings);
+        return new ArchiveContext(
+                volume(), stores, new AgentLog(new PrintWriter(lines), new PrintWriter(lines), false));
+    }
+
+    /** Sets rules, in which the stores are called s1, s2 and s3. */
+    void setRules(String text) throws Exception {
+        StoredRules.write(
+                volume(),
+                StoredRules.encode(
+                        text, new StoredRules.Names(_ -> null, name -> Long.valueOf(name.substring(1))), ++serial));
+    }
+
+    /** Returns the directory that has the last name of a path. */
+    private long parent(String path) throws FsException {
+        long ino = Vfs.ROOT_INO;
+        String[] names = path.split("/", -1);
+        for (int i = 0; i < names.length - 1; i++) {
+            ino = second.node
+                    .vfs()
+                    .lookup(CALLER, ino, names[i].getBytes(UTF_8))
+                    .ino();
+            second.node.vfs().forget(ino, 1);
+        }
+        return ino;
+    }
+
+    private static byte[] last(String path) {
+        return path.substring(path.lastIndexOf('/') + 1).getBytes(UTF_8);
+    }
+
+    void mkdir(String path, int uid) throws FsException {
+        long ino =
+                second.node.vfs().mkdir(CALLER, parent(path), last(path), 0755).ino();
+        chown(ino, uid);
+        second.node.vfs().forget(ino, 1);
+    }
+
+    void rmdir(String path) throws FsException {
+        second.node.vfs().rmdir(CALLER, parent(path), last(path));
+    }
+
+    private void chown(long ino, int uid) throws FsException {
+        second.node.vfs().setattr(CALLER, ino, new AttributeChanges(null, uid, null, null, null, null, null, false));
+    }
+
+    long write(String path, String text, int uid) throws FsException {
+        write(path, text);
+        long ino = second.node.vfs().lookup(CALLER, parent(path), last(path)).ino();
+        chown(ino, uid);
+        second.node.vfs().forget(ino, 1);
+        return ino;
+    }
+
+    /** Creates a file, or overwrites it. */
     long write(String name, String text) throws FsException {
         Vfs vfs = second.node.vfs();
-        Attributes there = vfs.lookupOrNull(CALLER, Vfs.ROOT_INO, name.getBytes(UTF_8));
+        Attributes there = vfs.lookupOrNull(CALLER, parent(name), last(name));
         OpenFile file = there == null
-                ? vfs.create(CALLER, Vfs.ROOT_INO, name.getBytes(UTF_8), 0644, Modes.O_RDWR)
+                ? vfs.create(CALLER, parent(name), last(name), 0644, Modes.O_RDWR)
                         .file()
                 : vfs.open(CALLER, there.ino(), Modes.O_RDWR);
         vfs.write(file, 0, MemorySegment.ofArray(text.getBytes(UTF_8)), false);
@@ -203,11 +276,11 @@ final class CatalogSite implements AutoCloseable {
     }
 
     void remove(String name) throws FsException {
-        second.node.vfs().unlink(CALLER, Vfs.ROOT_INO, name.getBytes(UTF_8));
+        second.node.vfs().unlink(CALLER, parent(name), last(name));
     }
 
     void rename(String from, String to) throws FsException {
-        second.node.vfs().rename(CALLER, Vfs.ROOT_INO, from.getBytes(UTF_8), Vfs.ROOT_INO, to.getBytes(UTF_8), 0);
+        second.node.vfs().rename(CALLER, parent(from), last(from), parent(to), last(to), 0);
     }
 
     /** Returns the stores that have the present version of a file. */
@@ -292,11 +365,54 @@ final class CatalogSite implements AutoCloseable {
                 .findFirst()
                 .orElseThrow()
                 .answer(ROOT, question));
-        HistoryQuestions.Found found = agent.find(List.of(name.getBytes(UTF_8)), latestSeconds);
+        HistoryQuestions.Found found = agent.find(names(name), latestSeconds);
         return new String(
-                agent.read(found.state(), List.of(found.way().getLast().step()), 0)
+                agent.read(
+                                found.state(),
+                                found.way().stream().map(ListedFile::step).toList(),
+                                0)
                         .bytes(),
                 UTF_8);
+    }
+
+    static List<byte[]> names(String path) {
+        return Stream.of(path.split("/", -1)).map(name -> name.getBytes(UTF_8)).toList();
+    }
+
+    /** Returns the objects of a store that contain a text, also in the records of a segment or in the journal. */
+    List<String> objectsWith(long id, String wanted) throws FsException, IOException {
+        List<String> names = new ArrayList<>();
+        ObjectStorage storage = new DirectoryStorage(path(id), 1);
+        List<ObjectStorage.Info> objects = new ArrayList<>();
+        storage.forEach("", objects::add);
+        for (ObjectStorage.Info object : objects) {
+            StringBuilder text = new StringBuilder();
+            byte[] bytes = storage.get(object.name());
+            if (object.name().startsWith(Segment.FOLDER)) {
+                Segment segment = new Segment(
+                        HexFormat.fromHexDigitsToLong(object.name().substring(Segment.FOLDER.length())),
+                        object.bytes(),
+                        0,
+                        0);
+                RecordCursor.forEach(
+                        catalog(id).records(segment), record -> text.append(new String(record.value(), UTF_8)));
+            } else if (object.name().endsWith(".gz")) {
+                bytes = new GZIPInputStream(new ByteArrayInputStream(bytes)).readAllBytes();
+            }
+            if (text.append(new String(bytes, UTF_8)).indexOf(wanted) >= 0) {
+                names.add(object.name());
+            }
+        }
+        return names;
+    }
+
+    List<Event> journal(long id) throws IOException {
+        List<Event> events = new ArrayList<>();
+        JournalDays journal = new JournalDays(List.of(store(id)), 0, lines::write);
+        for (String day : journal.days()) {
+            assertThat(journal.read(day, events::add)).isTrue();
+        }
+        return events;
     }
 
     String undelete(long id, String name) throws FsException, IOException {
@@ -395,6 +511,9 @@ final class CatalogSite implements AutoCloseable {
 
         private void request(long id, String method, String name) throws IOException, InterruptedException {
             requests.add(id + " " + method + " " + name);
+            if (method.matches("put|create|delete") && --writesLeft < 0) {
+                throw new IOException("the process is cut off");
+            }
             if (method.equals("put") && name.startsWith(CatalogState.FOLDER)) {
                 faults.replace(id, Fault.HANGS_AT_A_STATE, Fault.HANGS);
             }

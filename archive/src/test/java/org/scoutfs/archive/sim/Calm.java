@@ -75,6 +75,12 @@ final class Calm {
             StoredTree.checkAll(world, store);
             requirePrivate(store);
         }
+        if (world.has(Feature.PURGE)) {
+            // The states then have trees that never existed, which the later steps would not know.
+            new FinalPurge(world, life).run();
+            readAll();
+            return;
+        }
         if (world.has(Feature.PRUNE)) {
             FinalPrune.run(world, life);
         }

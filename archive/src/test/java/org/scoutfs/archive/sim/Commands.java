@@ -31,6 +31,7 @@ import org.scoutfs.archive.tape.TapeWork;
 import org.scoutfs.archive.upkeep.Findings;
 import org.scoutfs.archive.upkeep.LostVersions;
 import org.scoutfs.archive.upkeep.Prune;
+import org.scoutfs.archive.upkeep.Purge;
 import org.scoutfs.archive.upkeep.Retirement;
 import org.scoutfs.archive.upkeep.Verification;
 import org.scoutfs.archive.volume.Volume;
@@ -248,6 +249,23 @@ final class Commands {
         if (result.states() > 0 && pruning.keepSeconds() == Pruning.LONG_SECONDS) {
             world.count(Event.STATE_THINNED);
         }
+    }
+
+    /** A purge refuses if states are lost or damaged, or a store is retiring or has a former catalog. */
+    ProcessLife purge(String path, Consumer<Purge.Receipt> done) {
+        return start("purge", ProcessLife.Role.PRUNE, world.stores, (_, context) -> {
+            try {
+                done.accept(new Purge(context, new Purge.Target(path, -1)).run(() -> {}));
+            } catch (FsException e) {
+                boolean isDamaged =
+                        world.hasDamagedState() || !world.statesOfLostPlaces().isEmpty();
+                if (!e.getMessage()
+                        .matches(isDamaged ? "(?s).*(state|segment).*" : ".*(is retiring|earlier release)")) {
+                    throw e;
+                }
+                world.note("refused: " + e.getMessage());
+            }
+        });
     }
 
     /** Sets {@code keep-past} as an administrator would have before a command. */

@@ -81,6 +81,8 @@ enum Event {
     STORE_LOST,
     INHERITED_COPY_CHECKED,
     STATE_THINNED,
+    COPY_PURGED,
+    PURGE_RESUMED,
     // late processes and wrong control data
     AGENT_FROZEN,
     MOVER_FROZEN,

@@ -49,7 +49,9 @@ enum Feature {
     CHECKSUMS(15),
 
     /** Two or three hosts, each with its own view of the stores for a while. */
-    VIEWS(25);
+    VIEWS(25),
+    /** Ends with the purge of a removed path. */
+    PURGE(15);
 
     private final int percent;
 
@@ -59,7 +61,15 @@ enum Feature {
 
     static Set<Feature> draw(Random random) {
         Set<Feature> features = EnumSet.allOf(Feature.class);
-        features.removeIf(feature -> random.nextInt(100) >= feature.percent);
+        int sum = 0;
+        for (Feature feature : values()) {
+            // Purge takes no number of its own, so that the seeds which tests name keep their other events.
+            int number = feature == PURGE ? sum % 100 : random.nextInt(100);
+            sum += number;
+            if (number >= feature.percent) {
+                features.remove(feature);
+            }
+        }
 
         return features;
     }

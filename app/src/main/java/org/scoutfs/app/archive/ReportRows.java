@@ -13,7 +13,6 @@ import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.store.ArchiveStore;
 import org.scoutfs.archive.store.Trend;
 import org.scoutfs.archive.upkeep.Report;
-import org.scoutfs.archive.upkeep.Report.Key;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.common.output.Amounts;
 import org.scoutfs.common.output.Columns;
@@ -134,7 +133,7 @@ final class ReportRows {
 
     private List<List<Cell>> ofFiles(By by) {
         List<List<Cell>> rows = new ArrayList<>();
-        report.grouped(key -> new Key(
+        report.grouped(key -> new Report.Key(
                         by == By.OWNER ? key.owner() : 0,
                         by == By.PROJECT ? key.project() : 0,
                         by == By.DIRECTORY ? key.directory() : ""))

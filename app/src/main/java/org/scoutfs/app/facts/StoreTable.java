@@ -83,7 +83,7 @@ public record StoreTable(String mountPoint, List<List<String>> rows, List<String
                 oldest(store, now),
                 store.coldText(now),
                 store.condemnedText(),
-                store.daysUntilFull() == null
+                Objects.requireNonNullElse(store.daysUntilFull(), Long.MAX_VALUE) > 365
                         ? ""
                         : "it is full in about " + Counted.of(Objects.requireNonNull(store.daysUntilFull()), "day")
                                 + " if it grows as in the last month",

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.scoutfs.common.value.BadValue;
@@ -107,5 +109,13 @@ class MomentTest {
         assertThatExceptionOfType(BadValue.class)
                 .isThrownBy(() -> Moment.parse(text, NOW))
                 .withMessageStartingWith(message);
+    }
+
+    @Test
+    void aDateAloneBeginsAPeriodAtMidnight() {
+        assertThat(new Moment.Since().convert("2026-12-01")).isEqualTo(new Moment().convert("2026-12-01 0:00"));
+        for (String exact : List.of("2026-12-01 8:30", "7d", "@1800000000")) {
+            assertThat(new Moment.Since().convert(exact)).isEqualTo(new Moment().convert(exact));
+        }
     }
 }

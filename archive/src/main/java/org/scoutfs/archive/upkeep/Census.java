@@ -38,7 +38,6 @@ import org.scoutfs.archive.store.Ownership;
 import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.store.Trend;
 import org.scoutfs.archive.store.VerifyState;
-import org.scoutfs.archive.upkeep.Report.Key;
 import org.scoutfs.archive.volume.FilePlaces;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.archive.volume.VolumeFile;
@@ -69,8 +68,8 @@ public final class Census {
     private final List<ArchiveStore> stores;
     private final Report report;
     private final long now;
-    private final List<Key> keys = new ArrayList<>();
-    private final Map<Key, Integer> keyIndexes = new HashMap<>();
+    private final List<Report.Key> keys = new ArrayList<>();
+    private final Map<Report.Key, Integer> keyIndexes = new HashMap<>();
     private final Map<ArchiveStore, Long> holds = new HashMap<>();
 
     /** Receives the files that break their rule. */
@@ -158,8 +157,10 @@ public final class Census {
             return OUTSIDE;
         }
         int end = path.indexOf('/', top.length() + 1);
-        Key key = new Key(owner, project, end < 0 ? top : path.substring(0, end));
-        key = keys.size() < MAX_ROWS || keyIndexes.containsKey(key) ? key : new Key(owner, project, top + "/...");
+        Report.Key key = new Report.Key(owner, project, end < 0 ? top : path.substring(0, end));
+        key = keys.size() < MAX_ROWS || keyIndexes.containsKey(key)
+                ? key
+                : new Report.Key(owner, project, top + "/...");
         if (keyIndexes.putIfAbsent(key, keys.size()) == null) {
             keys.add(key);
         }

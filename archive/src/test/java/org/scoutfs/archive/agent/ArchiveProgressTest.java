@@ -46,7 +46,7 @@ class ArchiveProgressTest {
         TestStores.createVersion1(dir, 1, FSID);
         assertThat(ArchiveProgress.of(dir.toString()))
                 .usingRecursiveComparison()
-                .ignoringFields("store", "space", "reports")
+                .ignoringFields("store", "space", "reports", "trend")
                 .isEqualTo(TestStatus.progress(0, FSID, Agent.MISSING, Map.of(), AgentStatus.Rates.NONE, null));
         assertThat(ArchiveProgress.of(dir.toString()).space())
                 .extracting(ArchiveStore.Space::sizeBytes)

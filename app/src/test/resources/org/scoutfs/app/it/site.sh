@@ -67,6 +67,7 @@ two_stores_show() { scoutfs status one || :; (($(sed -nE "/^ +\w+ +active +$1 /p
 all_archived() { two_stores_show nothing; }
 # An agent that stops leaves a state with all that it has archived.
 save_state() { sync -f one two && await all_archived && stop_agents; }
+journal_has() { archive journal && says "  $1"; }
 all_is_well() { scoutfs status -p one && says 'All is well'; }
 # Reads the bucket without Java, into the directory "far".
 recover_far() {
@@ -282,9 +283,11 @@ archive verify --all
 await all_is_well
 
 step 'Answer for the data (reports.md, purge.md)'
-archive journal
-for event in 'archive +(one|two) .* far .*/projects/a/7$' 'release .*/scans/' 'recall .*/scans/' 'undelete .* root .*/projects/a/8' 'repair .* far ' 'policy .* root .*rules'; do
-    says "  $event"
+rm "$(find next/objects -type f -size +13M -print -quit)"
+await archive verify --all --repair
+await journal_has 'repair .* next .*/scans/'
+for event in 'archive +(one|two) .* far .*/projects/a/7$' 'release .*/scans/' 'recall .*/scans/' 'undelete .* root .*/projects/a/8' 'policy .* root .*rules'; do
+    says "  $event" || { echo "the journal lacks: $event" && false; }
 done
 change 'rm -r LEAVER-home'
 [[ $(folders_with LEAVER- next) == 'copy/catalog copy/journal copy/objects copy/packs next/catalog next/journal next/objects next/packs' ]]

@@ -18,7 +18,7 @@ public enum FailureMark {
     WRONG_SUM("not released: it does not have the SHA-256 that was given for it"),
     RELEASE_REFUSED("not released: its copy could not be confirmed; ask the administrator"),
     TOO_FEW_COPIES("not released: it has too few lasting copies; the administrator can add a store, or run 'scoutfs"
-            + " archive settings --min-copies 1'");
+            + " archive settings --min-copies 1' unless a rule sets the number");
 
     public static final String NAME = Marks.PLAIN + "failed";
 

@@ -25,6 +25,7 @@ import org.scoutfs.common.output.Output;
 import org.scoutfs.common.output.Row;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.host.Host;
 import org.scoutfs.host.HostClock;
 import org.scoutfs.libc.Accounts;
@@ -105,6 +106,9 @@ final class JournalCommand extends ListingCommand {
     protected void list(Output out) throws FsException, IOException {
         if (follows && until != null) {
             throw mistake("--follow has no end, so leave out --until");
+        }
+        if (MountCalls.geteuid() != 0 && target.stores().isEmpty()) {
+            throw ArchiveTarget.noStore(target.mountPath());
         }
         long uid = user == null ? Event.NOBODY : ArchiveTarget.uid(commandLine(), user);
         ArchiveSettings settings = target.settings();

@@ -16,6 +16,7 @@ import org.scoutfs.error.Counted;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
 import org.scoutfs.format.IndexMark;
+import org.scoutfs.fuse.mount.MountCalls;
 import org.scoutfs.host.Host;
 import org.scoutfs.libc.ShownText;
 import picocli.CommandLine.Command;
@@ -79,6 +80,9 @@ final class PurgeCommand extends CommandWithHelp implements Callable<Integer> {
         if (!target.stores().isEmpty()) {
             throw mistake("a purge works on all stores, since each has all names: leave out --store");
         }
+        if (MountCalls.geteuid() != 0) {
+            throw ArchiveTarget.noStore(target.mountPath());
+        }
         Purge.Target what = what();
         try (Host host = Host.system();
                 ArchiveTarget.Opened opened = target.open(host, true)) {
@@ -119,19 +123,22 @@ final class PurgeCommand extends CommandWithHelp implements Callable<Integer> {
 
     private void show(AgentLog log, Purge.Plan plan, String verb) {
         if (misplaced) {
-            log.plain(verb + " the misplaced copies of " + amount(plan.copies(), plan.copyBytes()) + ", and "
-                    + amount(plan.versions(), plan.bytes()) + " of the past that no other store has");
+            log.plain(verb + " the misplaced copies of " + amount(plan.copies(), plan.copyBytes()));
+            log.plain(verb + " " + amount(plan.versions(), plan.bytes()) + " that no other store has, all of the past");
+            log.plain("removed files have no rule, and keep their copies: purge their paths to erase those");
             return;
         }
         log.plain(verb + " " + Counted.of(plan.files(), "removed file") + " and "
                 + amount(plan.versions(), plan.bytes()));
         plan.paths().forEach(one -> log.plain("  " + ShownText.of(one)));
+        if (plan.paths().isEmpty() && plan.versions() + plan.present() == 0) {
+            log.plain("the catalog has nothing of it: either it is misspelled, or an earlier purge has taken it out");
+        }
         if (plan.present() > 0) {
-            log.plain(Counted.of(plan.present(), "file or directory", "files and directories")
-                    + (owner == null
-                            ? " that were there still exist under other names, and keep their past"
-                            : " of this owner still exist, and keep their names and present contents: remove them,"
-                                    + " and purge again"));
+            log.plain((owner == null
+                            ? "moved away, and kept with their past: "
+                            : "still there, and kept with their names and present contents: ")
+                    + Counted.of(plan.present(), "file or directory", "files and directories"));
         }
     }
 
@@ -151,7 +158,7 @@ final class PurgeCommand extends CommandWithHelp implements Callable<Integer> {
                 .forEach((store, result) -> log.plain("store " + opened.stores().name(store.id()) + ": "
                         + (store.layout().needsDrives() ? "gave up " : "deleted ")
                         + Counted.of(result.objects(), "copy", "copies") + " with " + Amounts.bytes(result.bytes())
-                        + (result.moved() == 0 ? "" : "; moved " + result.moved() + " others into new packs")));
+                        + (result.moved() == 0 ? "" : "; repacked " + Counted.of(result.moved(), "other"))));
         receipt.left().forEach(place -> log.plain("not reached: " + place));
         log.plain(
                 "No purge reaches your own backups and snapshots, the logs of the hosts, or the free blocks of disks.");

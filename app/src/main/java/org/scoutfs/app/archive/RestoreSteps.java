@@ -238,7 +238,9 @@ final class RestoreSteps {
         }
         ArchiveSettings settings = plan.stores().settings();
         ArchiveSettings.change(volume, host.clock(), present -> present.stores().isEmpty() ? settings : present);
-        boolean unstaged = stage && !stageAll(new ArchiveContext(volume, plan.stores(), log));
+        ArchiveContext context = new ArchiveContext(volume, plan.stores(), log);
+        boolean unstaged = stage && !stageAll(context);
+        context.journal().write();
         List<String> ruleRemarks =
                 RestoredRules.remarks(StoredRules.read(volume), plan.stores().all(), settings);
         boolean secure = SecureSwitch.isOn(mount.metaDevice());

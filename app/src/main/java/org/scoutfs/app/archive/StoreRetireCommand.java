@@ -78,8 +78,13 @@ final class StoreRetireCommand extends VolumeStoresCommand {
             ArchiveStore heir = chooseHeir(stores, opened, known);
             unencrypted.checkHeir(opened, store, heir);
             requireChosen(RuleStores.read(stores.volume(), stores.settings()), known, opened, heir, host);
-            Retirement.Result result =
-                    new Retirement(new ArchiveContext(stores.volume(), opened, log), store, heir).run();
+            ArchiveContext context = new ArchiveContext(stores.volume(), opened, log);
+            Retirement.Result result;
+            try {
+                result = new Retirement(context, store, heir).run();
+            } finally {
+                context.journal().write();
+            }
             log.plain("copied " + Counted.of(result.copies(), "object") + ", " + ByteSizes.humanSpaced(result.bytes())
                     + "; the past has " + Counted.of(result.states(), "state"));
             if (result.failed() > 0) {

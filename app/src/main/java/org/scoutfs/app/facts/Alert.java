@@ -350,7 +350,7 @@ public enum Alert {
             Severity.WARNING,
             "the store will soon be full",
             "enlarge it, or shorten keep-past. 'scoutfs archive report -p MOUNT' shows whose files it has",
-            "Less than a twentieth of its file system is free, or its growth in the last month would fill it within 30"
+            "Less than a tenth of its file system is free, or its growth in the last month would fill it within 30"
                     + " days. A bucket does not tell its quota, so this alert cannot come for it."),
     ARCHIVE_STORE_UNADOPTED(
             Severity.WARNING,

@@ -286,7 +286,7 @@ step 'Answer for the data (reports.md, purge.md)'
 rm "$(find next/objects -type f -size +13M -print -quit)"
 await archive verify --all --repair
 await journal_has 'repair .* next .*/scans/'
-for event in 'archive +(one|two) .* far .*/projects/a/7$' 'release .*/scans/' 'recall .*/scans/' 'undelete .* root .*/projects/a/8' 'policy .* root .*rules'; do
+for event in 'archive +(one|two) .* far .*/projects/a/7$' 'release .*/scans/' 'recall .*/scans/' 'undelete .* root .*/projects/a/8' 'policy .* root .*rules' 'policy .* retired into'; do
     says "  $event" || { echo "the journal lacks: $event" && false; }
 done
 change 'rm -r LEAVER-home'

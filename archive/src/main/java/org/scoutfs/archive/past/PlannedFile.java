@@ -102,8 +102,8 @@ final class PlannedFile implements EarlierFile {
                     .ids(KnownStore.State.RETIRED::equals)
                     .isEmpty();
             throw new DamagedObjectException(
-                    "it was not archived yet in that state, or a rule has 'archive = false'; without such a rule, try"
-                            + " a later time"
+                    "it was not archived yet in that state, was purged, or has a rule with 'archive = false'; without"
+                            + " such a rule, try a later time"
                             + (retired
                                     ? ". If a retired store had it, run 'scoutfs archive verify --all --repair'"
                                     : ""));

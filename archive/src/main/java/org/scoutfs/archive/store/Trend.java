@@ -107,9 +107,9 @@ public record Trend(List<Point> points) {
     public String shortage(ArchiveStore.Space space) {
         Long days = daysUntilFull(Point::holdsBytes, space.roomBytes());
         Point last = last();
-        // A twentieth of a large file system that the store shares with others may be more than it will ever need.
+        // A tenth of a large file system that the store shares with others may be more than it will ever need.
         boolean isLow = space.roomBytes()
-                < Math.min(space.sizeBytes() / 20, Math.max(1L << 30, last == null ? 0 : last.holdsBytes));
+                < Math.min(space.sizeBytes() / 10, Math.max(1L << 30, last == null ? 0 : last.holdsBytes));
         String room = Amounts.bytes(space.roomBytes()) + " are left";
         return days != null && days < 30 ? room + ", which last for " + Counted.of(days, "day") : isLow ? room : "";
     }

@@ -39,8 +39,10 @@ public final class TapeKind implements LayoutKind, Sweeper, Outlook {
         return barcodes.isEmpty()
                 ? ""
                 : "its cartridges, also those on a shelf, and their indexes keep the contents and names that they had."
-                        + " Put them into the library, and run 'scoutfs tape repack --store " + name + " "
-                        + String.join(" ", barcodes) + "'. Destroy those that are lost or retired";
+                        + " Put them into the library, and run 'scoutfs tape repack -p MOUNT --store " + name + " "
+                        + String.join(" ", barcodes)
+                        + "'. Once is enough, also if you repeat this purge. Destroy those that are lost or retired."
+                        + " The files that stay keep the paths under which they were written";
     }
 
     @Override

@@ -192,7 +192,8 @@ public final class Census {
                 .filter(absent::remove)
                 .toList();
         long needed = lasting.needed(file.rule());
-        row[Report.COPIES] += having.size();
+        row[Report.COPIES] +=
+                absent.isEmpty() && lasting.count(having) < needed ? lasting.count(having) : having.size();
         row[Report.WANTED_COPIES] += Math.max(needed, file.wanted().size());
         if (absent.isEmpty() && lasting.count(having) >= needed) {
             return false;

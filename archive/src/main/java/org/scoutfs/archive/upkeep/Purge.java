@@ -256,6 +256,14 @@ public final class Purge {
         Catalog first = past.catalogs().getFirst();
         Erasure erasure = erasure(past, barred, first, List.copyOf(past.stored().keySet()));
         Plan plan = erasure.read(false);
+        // The counts are noted now, since a run that finishes this one no longer finds the files.
+        String what = target.path() != null
+                ? "a path"
+                : target.owner() == Event.NOBODY ? "misplaced copies" : "the owner " + target.owner();
+        String counts =
+                Counted.of(plan.files, "removed file") + ", " + Counted.of(plan.versions + plan.copies, "version");
+        context.journal().note(Event.Kind.DELETE, 0, plan.bytes + plan.copyBytes, "purge of " + what + ": " + counts);
+        context.journal().write();
         long events = rewriteJournal(erasure);
         CatalogRewriter rewriter = new CatalogRewriter(past.catalogs(), erasure);
         long states = rewriteStates(past, rewriter);
@@ -280,15 +288,6 @@ public final class Purge {
         }
         context.stores().writeSettings(volume, context.log());
         Map<ArchiveStore, Prune.Result> results = eraseContents(barred, erasure);
-        String what = target.path() != null
-                ? "a path"
-                : target.owner() == Event.NOBODY ? "misplaced copies" : "the owner " + target.owner();
-        context.journal()
-                .note(
-                        Event.Kind.DELETE,
-                        0,
-                        plan.bytes + plan.copyBytes,
-                        "purge of " + what + ": " + Counted.of(plan.files, "file"));
         return new Receipt(plan, states, events, results, outOfReach());
     }
 

@@ -64,6 +64,9 @@ final class Erasure implements CatalogRewriter.Filter {
 
     private final List<String> shown = new ArrayList<>();
     private final InodeSet inLatest = new InodeSet();
+    /** A file counts once, although a restore has put it into several histories. */
+    private final InodeSet counted = new InodeSet();
+
     private boolean seesNewStates;
     private long[] group = {};
     private long groupNumber = -1;
@@ -191,7 +194,6 @@ final class Erasure implements CatalogRewriter.Filter {
     private final class Survivors implements TreePast.Visitor {
         private final Inodes inodes;
         private final Deque<Step> way = new ArrayDeque<>();
-        private final InodeSet counted = new InodeSet();
 
         private static final class Step {
             String path = "";

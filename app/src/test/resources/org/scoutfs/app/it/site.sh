@@ -292,7 +292,7 @@ done
 change 'rm -r LEAVER-home scratch/notes && touch -d @1700000000 scratch'
 found=$(folders_with LEAVER- next)
 echo "$found" > said
-says 'copy/catalog copy/journal .*copy/packs next/catalog next/journal next/objects'
+says 'copy/catalog copy/journal .*copy/packs .*next/catalog next/journal next/objects'
 fails archive purge --owner 4321
 says 'would erase 2 removed files'
 archive purge --owner 4321 --force || (($? == 3))

@@ -274,8 +274,11 @@ class GoldenCommandsIT {
                         // StatusCommandTest; 'top' goes on, see TopIT; and 'archive restore' makes files, see
                         // RestoreIT, as does 'archive undelete', see UserHistoryIT. The other commands for users need
                         // an agent, see UserCommandsIT; 'archive verify' needs copies, and 'tape status' devices.
+                        // UpkeepIT has the report and the journal.
                         .filter(command -> !List.of(
+                                        "archive journal",
                                         "archive log",
+                                        "archive report",
                                         "archive ls",
                                         "archive pin",
                                         "archive release",

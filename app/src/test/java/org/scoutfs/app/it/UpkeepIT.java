@@ -164,6 +164,25 @@ class UpkeepIT {
     }
 
     @Test
+    void theReportAndTheJournalShowAPastUntilItIsPurged() {
+        succeed("settings", "--keep-past", "90d");
+        String removed = root + "/removed";
+        assertThat(succeed("report", "--json")).contains("\"files\":1,", "\"past_bytes\":7,");
+        assertThat(succeed("journal", "--json", "--kind", "archive")).contains("\"path\":\"/removed\"");
+        assertThat(run("purge", removed).out()).contains("would erase 1 removed file");
+        assertThat(removedCopy).exists();
+
+        assertThat(succeed("purge", removed, "--force")).contains("erased 1 removed file");
+
+        assertThat(removedCopy).doesNotExist();
+        assertThat(succeed("report", "--json")).contains("\"files\":1,", "\"past_bytes\":0,");
+        assertThat(succeed("journal"))
+                .contains("/kept", "purge of a path: 1 removed file")
+                .doesNotContain("/removed");
+        assertThat(run("purge", removed).out()).contains("the catalog has nothing of it");
+    }
+
+    @Test
     void aSmallRunByHandDoesNotCallTheBudgetTooSmall() {
         succeed("verify", "--budget", "1", "--repair");
 

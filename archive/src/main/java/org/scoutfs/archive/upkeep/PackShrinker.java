@@ -164,8 +164,6 @@ final class PackShrinker {
                         sweep.problem(Storages.where(store.location(), pack.object.name())
                                 + " is not shrunk, since it cannot be read: " + Reason.of(e)
                                 + "; 'scoutfs archive verify' finds the files");
-                    } else {
-                        sweep.leftCold();
                     }
                     continue;
                 }

@@ -461,9 +461,10 @@ public final class Purge {
     private void noteLeft(ArchiveStore store, long objects, long problems) throws IOException {
         if (objects > 0) {
             String count = "store " + name(store) + ": " + Counted.of(objects, "object");
-            left.add(count + " may still have erased contents. A pack is cold or damaged, or a program has a removed"
-                    + " file open. Restore cold packs with 'scoutfs archive verify --all --restore-cold"
-                    + " --repair', end such programs, and repeat this purge");
+            left.add(count
+                    + " may still have erased contents. A pack is cold or damaged, the store is full, or a program has"
+                    + " a removed file open. Restore cold packs with 'scoutfs archive verify --all --restore-cold"
+                    + " --repair', make room, end such programs, and repeat this purge");
         } else if (problems > 0) {
             left.add("store " + name(store) + ": " + Counted.of(problems, "problem is", "problems are")
                     + " named above. Remove the cause, and repeat this purge");

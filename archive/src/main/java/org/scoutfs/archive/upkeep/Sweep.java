@@ -196,6 +196,8 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         if (object.name().startsWith(PackWriter.PREFIX) && !object.cold() && (purging == null || !purged.isEmpty())) {
             // A copy that has a row elsewhere was damaged here.
             boolean replaced = wanted.size() + others.size() > staying.size() + dead;
+            // The pack is not reached until its other copies are moved, whatever keeps the shrinker from that.
+            unreached++;
             shrinker.offer(new PackShrinker.Pack(object, staying, dead, deadBytes), replaced || !purged.isEmpty());
         }
     }
@@ -253,6 +255,7 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
             }
         }
         for (PackShrinker.Pack pack : saveRows() ? packs : List.<PackShrinker.Pack>of()) {
+            unreached--;
             result = result.plus(0, 0, 0, 0, pack.staying().size(), 0);
             spare(pack.object(), new Spare(0, pack.dead(), pack.deadBytes()));
         }
@@ -444,11 +447,6 @@ final class Sweep implements Sweeper.Job, AutoCloseable {
         return purging != null
                 ? 0
                 : Math.min(plan.namedSeconds(), Math.min(plan.cutOff(store), plan.now() - options.minAgeSeconds()));
-    }
-
-    /** Notes a pack that is cold, although its listing does not say so. */
-    void leftCold() {
-        unreached++;
     }
 
     @Override

@@ -304,7 +304,7 @@ public final class ArchiveTarget {
         return log(spec);
     }
 
-    /** Makes whoever runs this command the cause of all events in a log. */
+    /** Makes the user of this command the cause of all events in a log. */
     static AgentLog ofCaller(AgentLog log) {
         long loggedIn = Users.loggedIn();
         log.events().user = loggedIn >= 0 ? loggedIn : Integer.toUnsignedLong(MountCalls.geteuid());

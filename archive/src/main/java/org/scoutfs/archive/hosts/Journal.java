@@ -26,7 +26,7 @@ import org.scoutfs.host.WallTime;
  * file is looked up later, together with others. Thread-safe.
  */
 public record Journal(Volume volume, StoreSet stores, AgentLog log) {
-    /** Whoever notes an event writes them all if so many wait, since a command has no thread for that. */
+    /** If so many events wait, the caller of {@link #note} writes them, since a command has no thread for that. */
     private static final int BATCH_EVENTS = 50_000;
 
     /** The most lines that are kept while no store takes them. */

@@ -71,6 +71,7 @@ public final class Census {
     private final List<Report.Key> keys = new ArrayList<>();
     private final Map<Report.Key, Integer> keyIndexes = new HashMap<>();
     private final Map<ArchiveStore, Long> holds = new HashMap<>();
+    private String unread = "";
 
     /** Receives the files that break their rule. */
     @FunctionalInterface
@@ -118,7 +119,7 @@ public final class Census {
             String lost = past.lost(cutOff);
             placePast(past, cutOff, places);
             countVersions(wants, places, store -> Promise.of(store.id(), settings, past, cutOff), past.latest());
-            String gap = report.gap().isEmpty() ? lost : report.gap();
+            String gap = !report.gap().isEmpty() ? report.gap() : lost.isEmpty() ? unread : lost;
             return new Report(now, report.stores(), report.verified(), gap, report.rows());
         } catch (CancellationException e) {
             throw new InterruptedIOException(e.getMessage());
@@ -146,7 +147,10 @@ public final class Census {
         };
         wants.readFiles(
                 volume,
-                (ino, why) -> context.log().problem(volume.name(ino) + " is not counted: " + Failures.reason(why)),
+                (ino, why) -> {
+                    unread = "some files could not be read";
+                    context.log().problem(volume.name(ino) + " is not counted: " + Failures.reason(why));
+                },
                 count,
                 count);
     }

@@ -285,7 +285,10 @@ public final class Prune {
                 Verification.requireRunning(context);
                 if (day.compareTo(first) < 0) {
                     journal.delete(day);
-                } else if (day.compareTo(JournalDays.day(now)) < 0 && journal.needsMerge(day)) {
+                } else if (day.compareTo(JournalDays.day(now)) < 0
+                        && journal.needsMerge(day)
+                        && journal.read(day, _ -> {})) {
+                    // A merge would hide that the events of an unreadable object are missing.
                     journal.rewrite(
                             day, HexFormat.of().toHexDigits(host.random().nextLong()), event -> event);
                 } else {

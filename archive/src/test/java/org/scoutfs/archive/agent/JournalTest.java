@@ -105,6 +105,23 @@ class JournalTest {
     }
 
     @Test
+    void pruneLeavesADayWithADamagedObjectAsItIs() throws Exception {
+        site.run(() -> {
+            site.add(A);
+            site.write("file", "text");
+            site.first.runOnce();
+            String day = JournalDays.day(site.now() - 2 * DAY);
+            site.store(A).storage().put(JournalDays.name(day, "sound"), JournalDays.compress(""));
+            site.store(A).storage().put(JournalDays.name(day, "damaged"), new byte[30]);
+            ArchiveContext context = site.context();
+
+            new Prune(context, Prune.Options.USUAL).run(context.stores().all());
+
+            assertThat(site.path(A).resolve(JournalDays.name(day, "damaged"))).exists();
+        });
+    }
+
+    @Test
     void pruneExpiresMergesAndCopiesTheDays() throws Exception {
         site.run(() -> {
             site.add(A, B);

@@ -18,6 +18,7 @@ import org.scoutfs.archive.store.StoreSet;
 import org.scoutfs.archive.volume.FilePlaces;
 import org.scoutfs.archive.volume.Volume;
 import org.scoutfs.error.Counted;
+import org.scoutfs.error.FsException;
 import org.scoutfs.error.Reason;
 import org.scoutfs.host.WallTime;
 
@@ -93,14 +94,24 @@ public record Journal(Volume volume, StoreSet stores, AgentLog log) {
         }
     }
 
+    /** An event whose file cannot be read keeps its inode number, and gets no path. */
+    private Map<Long, FilePlaces.Place> places(List<Event> events) {
+        try {
+            return FilePlaces.of(
+                    volume,
+                    events.stream()
+                            .map(Event::ino)
+                            .filter(ino -> ino != 0)
+                            .distinct()
+                            .toList(),
+                    (_, _) -> {});
+        } catch (FsException e) {
+            return Map.of();
+        }
+    }
+
     private List<String> lines(List<Event> events) {
-        Map<Long, FilePlaces.Place> places = FilePlaces.of(
-                volume,
-                events.stream()
-                        .map(Event::ino)
-                        .filter(ino -> ino != 0)
-                        .distinct()
-                        .toList());
+        Map<Long, FilePlaces.Place> places = places(events);
         String host = volume.hostName();
         return events.stream()
                 .map(event -> {

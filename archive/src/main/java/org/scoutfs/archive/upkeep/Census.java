@@ -135,7 +135,7 @@ public final class Census {
         Wants.Files count = batch -> {
             List<Long> inos =
                     batch.stream().map(FileFacts::ino).filter(counted::add).toList();
-            Map<Long, FilePlaces.Place> paths = FilePlaces.of(volume, inos);
+            Map<Long, FilePlaces.Place> paths = FilePlaces.of(volume, inos, this::notCounted);
             for (FileStatus file : statuses.read(inos)) {
                 FilePlaces.Place place = paths.get(file.ino());
                 if (place != null && file.state().regular()) {
@@ -145,14 +145,12 @@ public final class Census {
                 }
             }
         };
-        wants.readFiles(
-                volume,
-                (ino, why) -> {
-                    unread = "some files could not be read";
-                    context.log().problem(volume.name(ino) + " is not counted: " + Failures.reason(why));
-                },
-                count,
-                count);
+        wants.readFiles(volume, this::notCounted, count, count);
+    }
+
+    private void notCounted(long ino, FsException why) {
+        unread = "some files could not be read";
+        context.log().problem(volume.name(ino) + " is not counted: " + Failures.reason(why));
     }
 
     /** Returns the index of a file's key as text, or {@link #OUTSIDE}. */
@@ -291,7 +289,7 @@ public final class Census {
                 .orElse(all.isEmpty() ? List.of() : all.getFirst());
     }
 
-    private void countVersion(List<Want> same, List<String> place, List<Join> joins) throws IOException {
+    private void countVersion(List<Want> same, List<String> place, List<Join> joins) throws FsException, IOException {
         if (place.isEmpty() || place.getLast().equals(OUTSIDE)) {
             return;
         }
@@ -323,7 +321,7 @@ public final class Census {
         if (!missing.isEmpty() && place.get(2).equals("false")) {
             row[Report.COPIES] = Math.max(0, row[Report.COPIES] - missing.size());
             row[Report.LACKING_FILES]++;
-            FilePlaces.of(volume, List.of(first.ino()))
+            FilePlaces.of(volume, List.of(first.ino()), this::notCounted)
                     .forEach((_, file) -> faults.file(
                             file.path(), file.owner(), "has no sound copy in " + names(new TreeSet<>(missing))));
         }

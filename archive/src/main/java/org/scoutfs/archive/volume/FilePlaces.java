@@ -20,22 +20,22 @@ public final class FilePlaces {
 
     private FilePlaces() {}
 
-    /** Returns the places by inode number. Files that have no name or cannot be read are left out. */
-    public static Map<Long, Place> of(Volume volume, List<Long> inos) {
+    /**
+     * Returns the places by inode number. Files that have no name are left out.
+     *
+     * @param failed hears of each file or directory that cannot be read, and which is left out with all below it
+     */
+    public static Map<Long, Place> of(Volume volume, List<Long> inos, VolumeIndexes.Failed failed) throws FsException {
         Map<Long, FileFacts> known = new HashMap<>();
-        try {
-            for (List<Long> level = inos; !level.isEmpty(); ) {
-                List<FileFacts> found = volume.indexes().facts(level, true, (_, _) -> {});
-                found.forEach(file -> known.put(file.ino(), file));
-                level = found.stream()
-                        .flatMap(file -> file.links().stream().limit(1))
-                        .map(FileFacts.Link::directory)
-                        .filter(ino -> !known.containsKey(ino))
-                        .distinct()
-                        .toList();
-            }
-        } catch (FsException e) {
-            // The mount has ended. The files that were found so far have their places.
+        for (List<Long> level = inos; !level.isEmpty(); ) {
+            List<FileFacts> found = volume.indexes().facts(level, true, failed);
+            found.forEach(file -> known.put(file.ino(), file));
+            level = found.stream()
+                    .flatMap(file -> file.links().stream().limit(1))
+                    .map(FileFacts.Link::directory)
+                    .filter(ino -> !known.containsKey(ino))
+                    .distinct()
+                    .toList();
         }
         Map<Long, Place> places = new HashMap<>();
         Map<Long, String> directories = new HashMap<>(Map.of(Volume.ROOT, ""));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.scoutfs.archive.agent.CatalogSite.A;
 import static org.scoutfs.archive.agent.CatalogSite.B;
 
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.scoutfs.archive.backend.Fields;
+import org.scoutfs.archive.hosts.ArchiveContext;
 import org.scoutfs.archive.past.FileChanges;
 import org.scoutfs.archive.past.HistoryAnswers;
 import org.scoutfs.archive.past.HistoryQuestions;
@@ -21,6 +23,11 @@ import org.scoutfs.archive.store.Trend;
 import org.scoutfs.archive.upkeep.Census;
 import org.scoutfs.archive.upkeep.Report;
 import org.scoutfs.archive.volume.Answerer;
+import org.scoutfs.archive.volume.Volume;
+import org.scoutfs.archive.volume.VolumeIndexes;
+import org.scoutfs.bulk.FileFacts;
+import org.scoutfs.error.Errno;
+import org.scoutfs.error.FsException;
 import org.scoutfs.ioctl.Asker;
 
 /** The figures of the report, and the counts of changes, against what was written. */
@@ -77,6 +84,42 @@ class CensusTest {
                     .containsExactly(1, 3, 4096, 0, 3, 1, 1, 0, 0, 3, 0, 0, 0);
             assertThat(faults).isEmpty();
             assertThat(count("/b").rows()).containsOnlyKeys(new Report.Key(2, 0, "/b"));
+        });
+    }
+
+    /** Returns a view of the volume in which one inode cannot be read together with its names. */
+    private static <T> T withUnreadable(Class<T> type, T target, long ino) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, words) -> {
+            if (method.getName().equals("facts") && words[1].equals(true) && ((List<?>) words[0]).contains(ino)) {
+                ((VolumeIndexes.Failed) words[2]).at(ino, new FsException(Errno.EIO));
+                words[0] = ((List<?>) words[0])
+                        .stream().filter(other -> !other.equals(ino)).toList();
+            }
+            Object result = method.invoke(target, words);
+            return method.getName().equals("indexes")
+                    ? withUnreadable(VolumeIndexes.class, (VolumeIndexes) result, ino)
+                    : result;
+        }));
+    }
+
+    @Test
+    void aDirectoryThatCannotBeReadLeavesAGap() throws Exception {
+        site.run(() -> {
+            fill();
+            assertThat(count("").gap()).isEmpty();
+            ArchiveContext whole = site.context();
+            List<FileFacts> inside = whole.volume()
+                    .indexes()
+                    .facts(List.of(site.write("b/new", "text", 2)), true, VolumeIndexes.Failed.THROW);
+            Volume volume = withUnreadable(
+                    Volume.class,
+                    whole.volume(),
+                    inside.getFirst().links().getFirst().directory());
+
+            Report report =
+                    new Census(new ArchiveContext(volume, whole.stores(), whole.log()), "", (_, _, _) -> {}).count();
+
+            assertThat(report.gap()).isEqualTo("some files could not be read");
         });
     }
 

@@ -56,7 +56,14 @@ public record BulkEntry(
         /** Anything but a directory. */
         REMOVE(9),
         /** Could not be read. */
-        FAILED(10);
+        FAILED(10),
+        /** A regular file with its contents, which gets its name when it is complete. EEXIST if the name is taken. */
+        ADD(11),
+        /**
+         * Is this very file there, with one name and no other extended attributes? Its data is a data version u64, and
+         * the SHA-256 of the contents, which is compared unless some of them are offline.
+         */
+        MATCH(12);
 
         private static final Kind[] ALL = values();
 

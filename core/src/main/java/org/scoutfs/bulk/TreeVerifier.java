@@ -2,9 +2,12 @@ package org.scoutfs.bulk;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.scoutfs.error.Errno;
 import org.scoutfs.error.FsException;
+import org.scoutfs.format.Le;
 import org.scoutfs.fs.Attributes;
 import org.scoutfs.fs.Credentials;
 import org.scoutfs.fs.Modes;
@@ -19,7 +22,6 @@ final class TreeVerifier extends Batch {
     private static final int PIECE_BYTES = 1 << 18;
 
     private final KeptAttributes kept;
-    private final MemorySegment piece = MemorySegment.ofArray(new byte[PIECE_BYTES]);
 
     TreeVerifier(Vfs vfs, Credentials who, CallerNames names) {
         super(vfs, who, names);
@@ -51,6 +53,7 @@ final class TreeVerifier extends Batch {
                     hasAttributes(found, entry) && found.rdev() == entry.stat().rdev();
                 case SET -> hasAttributes(found, entry);
                 case LINK -> found.nlink() > 1;
+                case MATCH -> hasAttributes(found, entry) && matches(found, entry);
                 default -> throw new FsException(Errno.EINVAL);
             };
             return same ? Outcome.SAME : Outcome.DIFFERENT;
@@ -73,6 +76,33 @@ final class TreeVerifier extends Batch {
         return same;
     }
 
+    private boolean matches(Attributes found, BulkEntry entry) throws FsException {
+        if (entry.data().byteSize() < Long.BYTES
+                || !Modes.isRegular(found.mode())
+                || found.size() > BulkOrder.CONTENT_BYTES) {
+            throw new FsException(Errno.EINVAL);
+        }
+        if (found.ino() != entry.stat().ino()
+                || found.nlink() != 1
+                || vfs.getVersions(found.ino()).dataVersion() != Le.u64(entry.data(), 0)) {
+            return false;
+        }
+        for (byte[] name : vfs.listxattr(who, found.ino())) {
+            if (entry.xattrs().stream().noneMatch(xattr -> Arrays.equals(xattr.name(), name))) {
+                return false;
+            }
+        }
+        try {
+            return found.offlineBlocks() > 0
+                    || MessageDigest.isEqual(
+                            MessageDigest.getInstance("SHA-256")
+                                    .digest(TreeReader.contents(vfs, who, found.ino(), (int) found.size())),
+                            entry.data().asSlice(Long.BYTES).toArray(ValueLayout.JAVA_BYTE));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
     private boolean has(long ino, Xattr xattr) throws FsException {
         try {
             return Arrays.equals(vfs.getxattr(who, ino, xattr.name()), xattr.value());
@@ -87,6 +117,7 @@ final class TreeVerifier extends Batch {
     private boolean holds(Attributes found, long offset, MemorySegment data) throws FsException {
         OpenFile file = vfs.open(who, found.ino(), Modes.O_NOATIME);
         try {
+            MemorySegment piece = MemorySegment.ofArray(new byte[(int) Math.min(PIECE_BYTES, data.byteSize())]);
             for (long done = 0; done < data.byteSize(); ) {
                 MemorySegment to = piece.asSlice(0, Math.min(PIECE_BYTES, data.byteSize() - done));
                 int n = vfs.read(file, offset + done, to);

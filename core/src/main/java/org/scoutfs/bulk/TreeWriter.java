@@ -58,6 +58,7 @@ final class TreeWriter extends Batch {
     int run(DirectoryStack path, BulkEntry entry) throws FsException {
         return switch (entry.kind()) {
             case FILE, SYMLINK, SPECIAL, LINK -> make(path, entry);
+            case ADD -> add(path, entry);
             case DATA -> write(path, entry);
             case SET -> set(path, entry);
             case COMPARE -> compare(path.dir(), entry);
@@ -122,6 +123,21 @@ final class TreeWriter extends Batch {
             if (!done) {
                 vfs.forget(created.attributes().ino(), 1);
             }
+        }
+    }
+
+    private int add(DirectoryStack path, BulkEntry entry) throws FsException {
+        Vfs.Created created = vfs.tmpfile(who, path.dir(), PRIVATE_FILE, Modes.O_WRONLY);
+        long ino = created.attributes().ino();
+        try {
+            writeAll(created.file(), 0, entry.data());
+            kept.apply(inherited(path, created.attributes()), entry, null);
+            vfs.link(who, ino, path.dir(), entry.name());
+            vfs.forget(ino, 1);
+            return Outcome.DONE;
+        } finally {
+            vfs.release(created.file());
+            vfs.forget(ino, 1);
         }
     }
 

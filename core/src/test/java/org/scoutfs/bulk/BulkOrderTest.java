@@ -14,7 +14,10 @@ import static org.scoutfs.fs.FsErrors.assertFails;
 import java.io.ByteArrayOutputStream;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -176,6 +179,72 @@ class BulkOrderTest {
         BulkEntry compared = BulkEntry.of(
                 Kind.COMPARE, name("f"), stat(Modes.S_IFREG | 0644, 0, 0, 5), List.of(), MemorySegment.NULL);
         assertThat(run(BulkOrder.WRITE, vfs, ROOT, dir, compared)).containsExactly(Outcome.SAME);
+    }
+
+    private static BulkEntry as(Kind kind, BulkEntry file) {
+        return BulkEntry.of(kind, file.name(), file.stat(), file.xattrs(), file.data());
+    }
+
+    @Test
+    void anAddedFileReplacesNothingAndHasNoNameUnlessItIsWhole() throws Exception {
+        long dir = directory("added", 0755, 0, 0);
+        Xattr refused = new Xattr(name("unknown.a"), name("b"));
+
+        assertThat(run(
+                        BulkOrder.WRITE,
+                        vfs,
+                        ROOT,
+                        dir,
+                        as(Kind.ADD, file("f", "first", 04750, 7, 8, List.of())),
+                        as(Kind.ADD, file("f", "second")),
+                        as(Kind.ADD, file("g", "third", 0644, 0, 0, List.of(refused)))))
+                .containsExactly(Outcome.DONE, -Errno.EEXIST.number(), -Errno.EOPNOTSUPP.number());
+
+        assertThat(run(
+                        BulkOrder.VERIFY,
+                        vfs,
+                        ROOT,
+                        dir,
+                        file("f", "first", 04750, 7, 8, List.of()),
+                        file("g", "third")))
+                .containsExactly(Outcome.SAME, -Errno.ENOENT.number());
+        assertThat(files.stat("/added/f").nlink()).isOne();
+        assertThat(run(BulkOrder.WRITE, vfs, USER, dir, as(Kind.ADD, file("h", ""))))
+                .containsExactly(-Errno.EACCES.number());
+    }
+
+    /** Asks whether the file f is an inode with some contents and attributes. */
+    private int match(long dir, long ino, long version, String contents, List<Xattr> xattrs) throws Exception {
+        FileStat is = stat(Modes.S_IFREG | 0644, 0, 0, contents.length());
+        FileStat stat = new FileStat(is.mode(), 0, 0, 0, is.atime(), is.mtime(), 1, is.size(), ino, 0, 0, 0);
+        ByteBuffer data = ByteBuffer.allocate(40)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(version)
+                .put(MessageDigest.getInstance("SHA-256").digest(name(contents)));
+        return run(
+                        BulkOrder.VERIFY,
+                        vfs,
+                        ROOT,
+                        dir,
+                        BulkEntry.of(Kind.MATCH, name("f"), stat, xattrs, MemorySegment.ofArray(data.array())))
+                .getFirst();
+    }
+
+    @Test
+    void onlyTheVeryFileMatches() throws Exception {
+        long dir = directory("matched", 0755, 0, 0);
+        List<Xattr> xattrs = List.of(new Xattr(name("user.a"), name("b")));
+        run(BulkOrder.WRITE, vfs, ROOT, dir, file("f", "sound", 0644, 0, 0, xattrs));
+        long ino = files.stat("/matched/f").ino();
+        long version = vfs.getVersions(ino).dataVersion();
+
+        assertThat(match(dir, ino, version, "sound", xattrs)).isEqualTo(Outcome.SAME);
+        assertThat(match(dir, ino, version, "decay", xattrs)).isEqualTo(Outcome.DIFFERENT);
+        assertThat(match(dir, ino, version + 1, "sound", xattrs)).isEqualTo(Outcome.DIFFERENT);
+        assertThat(match(dir, ino + 1, version, "sound", xattrs)).isEqualTo(Outcome.DIFFERENT);
+        assertThat(match(dir, ino, version, "sound", List.of())).isEqualTo(Outcome.DIFFERENT);
+        run(BulkOrder.WRITE, vfs, ROOT, dir, link("second", "f"));
+        assertThat(match(dir, ino, version, "sound", xattrs)).isEqualTo(Outcome.DIFFERENT);
     }
 
     @Test

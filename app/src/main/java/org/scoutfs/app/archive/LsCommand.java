@@ -108,7 +108,7 @@ final class LsCommand extends ListingCommand {
             // checkError() flushes, and detects that the reader of a pipe has gone.
             return !out().checkError();
         };
-        String hidden = path.findDeleted(print) ? path.findEarlier(print) : "";
+        String hidden = path.findDeleted(_ -> true, print) ? path.findEarlier(print) : "";
         if (!any) {
             remark("the archive knows no deleted file" + (path.isReadDirectly() ? "" : " of yours") + " at or below '"
                     + given + "'");

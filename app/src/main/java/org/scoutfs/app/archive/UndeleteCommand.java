@@ -199,12 +199,10 @@ final class UndeleteCommand extends RestoringCommand {
         LongSummaryStatistics times = new LongSummaryStatistics();
         LongSummaryStatistics numbers = new LongSummaryStatistics();
         try {
-            path.findDeleted(files -> {
+            path.findDeleted(file -> BY_TIME.compare(file.state(), restored) < 0, files -> {
                 for (DeletedFile file : files) {
-                    if (BY_TIME.compare(file.state(), restored) < 0) {
-                        times.accept(file.state().unixSeconds());
-                        numbers.accept(file.state().number());
-                    }
+                    times.accept(file.state().unixSeconds());
+                    numbers.accept(file.state().number());
                 }
                 return !isStopped();
             });

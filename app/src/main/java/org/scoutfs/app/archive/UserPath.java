@@ -251,11 +251,16 @@ record UserPath(
      * @param pages receives each page, which may be empty, and returns whether to continue
      * @return false if {@code pages} has ended the search
      */
-    boolean findDeleted(Predicate<List<DeletedFile>> pages) throws FsException, IOException {
+    boolean findDeleted(Predicate<DeletedFile> wanted, Predicate<List<DeletedFile>> pages)
+            throws FsException, IOException {
         long[] searched = {0};
         return !ask(
                 (past, names) -> {
-                    if (!past.deleted(names, searched[0], onlyMissing(pages))) {
+                    if (!past.deleted(
+                            names,
+                            searched[0],
+                            files -> onlyMissing(pages)
+                                    .test(files.stream().filter(wanted).toList()))) {
                         return true;
                     }
                     searched[0] = direct != null ? 0 : (Long) Files.getAttribute(ancestor(names.size()), "unix:ino");

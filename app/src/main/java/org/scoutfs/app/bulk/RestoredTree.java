@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.app.mount.FuseAccess;
 import org.scoutfs.archive.backend.ColdObjectException;
@@ -17,6 +18,7 @@ import org.scoutfs.archive.past.EarlierFile;
 import org.scoutfs.archive.past.EarlierFile.Version;
 import org.scoutfs.archive.past.Outcome;
 import org.scoutfs.archive.store.ArchiveRecord;
+import org.scoutfs.bulk.BulkOrder;
 import org.scoutfs.bulk.FileStat;
 import org.scoutfs.bulk.Xattr;
 import org.scoutfs.common.system.DepthFirstWalk;
@@ -43,6 +45,7 @@ final class RestoredTree implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int OWNER_ALL = 0700;
     private static final int MISSING = -1;
+    private static final Pattern NO_NAME = Pattern.compile("\\.{0,2}|[^/\\x00]*+[/\\x00].*", Pattern.DOTALL);
 
     /**
      * An open directory. In a dry run, its descriptor is {@link #MISSING} if it would be made.
@@ -77,6 +80,7 @@ final class RestoredTree implements AutoCloseable {
     private final BiConsumer<NameNote, String> notes;
     private final ColdFiles cold;
     private final RetainedFiles retained;
+    private final SmallRestores small;
     private final int top;
 
     /** The replaced files that still have other names, by their inode numbers. */
@@ -105,6 +109,7 @@ final class RestoredTree implements AutoCloseable {
         this.report = report;
         this.notes = notes;
         this.cold = cold;
+        this.small = new SmallRestores(calls, made);
         this.top = openDirectory(calls, into);
         this.later = new LaterNames(calls, top, into, mode, report, notes);
         this.retained = new RetainedFiles(calls, top, path -> notes.accept(NameNote.RETENTION, into + "/" + path));
@@ -132,7 +137,7 @@ final class RestoredTree implements AutoCloseable {
             if (to.name().length == 0) {
                 walk.enter(new Filling(walk, dir, to.way().getFirst(), true, null));
             } else {
-                restore(walk, dir, to.name(), to.way().getFirst());
+                restore(walk, dir, to.name(), to.way().getFirst(), null);
             }
             walk.run();
             cold.await();
@@ -146,8 +151,9 @@ final class RestoredTree implements AutoCloseable {
         return into + "/" + dir.pathOf(name);
     }
 
-    private void restore(DepthFirstWalk walk, Directory dir, byte[] name, EarlierFile file) {
-        String object = attempt(shown(dir, name), () -> restoreOne(walk, dir, name, file));
+    /** @param batch the order for {@link SmallRestores}; null if the file is not offered to it */
+    private void restore(DepthFirstWalk walk, Directory dir, byte[] name, EarlierFile file, @Nullable BulkOrder batch) {
+        String object = attempt(shown(dir, name), () -> restoreOne(walk, dir, name, file, batch));
         if (object != null) {
             cold.add(object, () -> attempt(shown(dir, name), () -> restoreLater(dir, name, file)));
         }
@@ -180,13 +186,23 @@ final class RestoredTree implements AutoCloseable {
     }
 
     /** Restores a file, or enters a directory into the walk. */
-    private void restoreOne(DepthFirstWalk walk, Directory dir, byte[] name, EarlierFile file)
+    private void restoreOne(
+            DepthFirstWalk walk, Directory dir, byte[] name, EarlierFile file, @Nullable BulkOrder batch)
             throws FsException, IOException {
-        if (NameText.decode(name).matches("(?s)\\.{0,2}|.*[/\\x00].*")) {
+        if (NO_NAME.matcher(NameText.decode(name)).matches()) {
             throw new FsException(Errno.EINVAL, "the catalog has a name that no file can have");
         }
         Version version = file.version();
         Item item = item(name, version);
+        Runnable alone = () -> {
+            if (!report.isStopped()) {
+                restore(walk, dir, name, file, null);
+            }
+        };
+        if (batch != null && small.take(dir.fd, batch, item, version, alone)) {
+            return;
+        }
+        small.flush();
         Directory in = makeWay(dir, item);
         if (item.stat().isDirectory()) {
             directory(walk, in, item, file);
@@ -251,7 +267,7 @@ final class RestoredTree implements AutoCloseable {
                 if (was.restored != null) {
                     allowFilling(fd);
                 }
-                restoreOne(walk, new Directory(fd, was.path, was.handsOnAcl, was.ino, was.restored), name, file);
+                restoreOne(walk, new Directory(fd, was.path, was.handsOnAcl, was.ino, was.restored), name, file, null);
                 walk.run();
             } finally {
                 if (was.restored != null) {
@@ -269,6 +285,7 @@ final class RestoredTree implements AutoCloseable {
         private final Directory dir;
         private final @Nullable FileStat stat;
         private final EarlierFile.Names names;
+        private final @Nullable BulkOrder batch;
         private boolean listed = true;
 
         /** @param stat the directory's attributes in the state; null for the top */
@@ -276,6 +293,8 @@ final class RestoredTree implements AutoCloseable {
             this.walk = walk;
             this.dir = dir;
             this.stat = stat;
+            boolean isBatched = (existed ? mode.exact() : !mode.dryRun()) && small.reaches(dir.fd);
+            this.batch = !isBatched ? null : existed ? BulkOrder.VERIFY : BulkOrder.WRITE;
             int onTheWay = to.way().indexOf(file);
             if (onTheWay >= 0 && onTheWay < to.way().size() - 1) {
                 this.names = new ArrayDeque<>(List.of(to.way().get(onTheWay + 1)))::poll;
@@ -284,10 +303,12 @@ final class RestoredTree implements AutoCloseable {
             if (existed && mode.listsLater()) {
                 attempt(into + "/" + dir.path, () -> later.find(dir.fd, dir.path, file));
             }
-            this.names = file.names((child, size) -> {
-                FileStat there = existed ? statIfThere(dir, child) : null;
-                return !mode.dryRun() && (there == null || mode.force() && there.size() != size);
-            });
+            this.names = mode.dryRun()
+                    ? file.names()
+                    : file.names((child, size) -> {
+                        FileStat there = existed ? statIfThere(dir, child) : null;
+                        return there == null || mode.force() && there.size() != size;
+                    });
         }
 
         @Override
@@ -295,7 +316,7 @@ final class RestoredTree implements AutoCloseable {
             try {
                 EarlierFile next = report.isStopped() ? null : names.next();
                 if (next != null) {
-                    restore(walk, dir, next.name(), next);
+                    restore(walk, dir, next.name(), next, batch);
                 }
                 return next != null;
             } catch (FsException | IOException e) {
@@ -311,6 +332,7 @@ final class RestoredTree implements AutoCloseable {
 
         @Override
         public void leave() {
+            small.flush();
             names.close();
             if (stat == null) {
                 return;
@@ -595,6 +617,7 @@ final class RestoredTree implements AutoCloseable {
     @Override
     public void close() throws FsException {
         later.close();
+        small.close();
         Calls.close(top);
         arena.close();
         calls.close();

@@ -73,7 +73,7 @@ class AppFloorsTest {
             Map.entry("store", 7400),
             Map.entry("hosts", 1800),
             Map.entry("rules", 2200),
-            Map.entry("space", 4500),
+            Map.entry("space", 4520),
             Map.entry("copy", 2300),
             Map.entry("past", 3300),
             Map.entry("upkeep", 6400),

@@ -22,8 +22,8 @@ import org.scoutfs.error.FsException;
 
 /**
  * Stages the neighbours of a recalled file, so that a program that walks through files finds the next ones online. This
- * optimization saves {@code grep -r} a request for each small file ({@code bench/run recall}), and keeps many larger
- * files in flight ({@code bench/run far}). Thread-safe.
+ * optimization saves {@code grep -r} a request for each small file, and keeps many files in flight ({@code bench/run
+ * archive far}). Thread-safe.
  *
  * <p>A user's first recall in a directory or pack stages only that file. The next recall stages four more, and each
  * later one twice as many. The neighbours are the offline files that follow in a listing of the directory, then those
@@ -41,6 +41,14 @@ final class ReadAhead {
     private static final long BYTES_PER_FILE = 512 << 10;
 
     private static final long MAX_BYTES = 16 << 20;
+
+    /**
+     * From this number of neighbours on, a program is taken to read a whole tree. If the data device has ample room,
+     * they are then staged in the background, with many requests at once.
+     */
+    private static final int TREE_FILES = 256;
+
+    private static final long TREE_BYTES_PER_FILE = 128 << 10;
 
     /**
      * Neighbours that need their own request to the store are read ahead only in batches of at least this number of
@@ -105,7 +113,7 @@ final class ReadAhead {
 
     /** Whether a file is being read ahead in a batch right now. */
     boolean isInFlight(long ino) {
-        return inFlight.contains(ino);
+        return inFlight.contains(ino) || queue.isInBatchAhead(ino);
     }
 
     /**
@@ -129,6 +137,10 @@ final class ReadAhead {
         remember(List.of(wanted));
         long startNanos = staging.clock.nanoTime();
         int window = grow(WALK_NANOS, areas(uid, facts, wanted));
+        if (window >= TREE_FILES && staging.space.isAmple(window * TREE_BYTES_PER_FILE)) {
+            startTree(facts, window, uid);
+            return;
+        }
         List<OfflineFile> files = window == 0 ? List.of() : smallNeighbours(facts, window, MAX_BYTES);
         if (files.stream().anyMatch(this::isRecent) && !staging.space.isAmple(MAX_BYTES)) {
             files = files.stream().filter(file -> !isRecent(file)).toList();
@@ -148,6 +160,21 @@ final class ReadAhead {
             batches.forEach(this::remember);
             stage(batches, uid);
         }
+    }
+
+    /** Queues the next files of all sizes. The walk may be beyond their directories and packs when it next waits. */
+    private void startTree(FileFacts facts, int window, int uid) throws FsException {
+        List<OfflineFile> files =
+                neighbours(facts, window, window * TREE_BYTES_PER_FILE, file -> isBatched(file) || isSingle(file));
+        remember(files);
+        queue.readAhead(files, uid);
+        note(
+                window,
+                files.stream()
+                        .filter(ReadAhead::isBatched)
+                        .map(file -> new Area(uid, file.objects()))
+                        .distinct()
+                        .toList());
     }
 
     private synchronized void remember(List<OfflineFile> files) {
@@ -236,13 +263,17 @@ final class ReadAhead {
                 files = Math.max(files, Math.clamp(2L * walk.files, FIRST_FILES, MAX_FILES));
             }
         }
+        note(files, areas);
+        return files;
+    }
+
+    private synchronized void note(int files, List<Area> areas) {
         for (Area area : areas) {
-            walks.put(area, new Walk(files, now));
+            walks.put(area, new Walk(files, staging.clock.nanoTime()));
             if (walks.size() > MAX_WALKS) {
                 walks.remove(walks.keySet().iterator().next());
             }
         }
-        return files;
     }
 
     private List<OfflineFile> smallNeighbours(FileFacts of, int window, long maxBytes) throws FsException {

@@ -3,9 +3,11 @@ package org.scoutfs.archive.space;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,7 @@ public final class RecallQueue {
     private final Map<Long, StageJob> recalled = new ConcurrentHashMap<>();
 
     private final Set<Long> requested = ConcurrentHashMap.newKeySet();
+    private final Set<Long> inBatchesAhead = ConcurrentHashMap.newKeySet();
 
     /** For whom a file is staged. */
     enum Priority {
@@ -237,19 +240,22 @@ public final class RecallQueue {
      * program recalls it.
      */
     void readAhead(List<OfflineFile> files, int uid) {
-        enqueue(
-                files.stream()
-                        .filter(file -> !retries(Priority.AHEAD).isPaused(file.ino()) && requested.add(file.ino()))
-                        .map(file -> new Piece(
-                                List.of(file),
-                                new StageJob(ahead, file.readBy(uid)),
-                                uid,
-                                Priority.AHEAD,
-                                NOBODY,
-                                true))
-                        .toList(),
-                false);
+        Map<Long, OfflineFile> own = new LinkedHashMap<>();
+        files.stream()
+                .filter(file -> !retries(Priority.AHEAD).isPaused(file.ino()) && requested.add(file.ino()))
+                .forEach(file -> own.put(file.ino(), file.readBy(uid)));
+        List<Long> order = List.copyOf(own.keySet());
+        Map<Long, Piece> pieces = new HashMap<>();
+        pieces(own, uid, Priority.AHEAD, NOBODY)
+                .forEach(piece -> piece.files.forEach(file -> pieces.put(file.ino(), piece)));
+        Set<Piece> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        enqueue(order.stream().map(pieces::get).filter(seen::add).toList(), false);
         poll();
+    }
+
+    /** Whether a batch is reading a file ahead just now, so that a program had better wait for that. */
+    boolean isInBatchAhead(long ino) {
+        return inBatchesAhead.contains(ino);
     }
 
     /** Adds requested files. From the next {@link #poll} on they are staged in the order of the store. */
@@ -263,16 +269,25 @@ public final class RecallQueue {
                 requested.add(file.ino());
             }
         }
+        enqueue(pieces(own, uid, Priority.REQUEST, listener), false);
+    }
+
+    /** Divides files into batches and single files, in the order of the store. */
+    private List<Piece> pieces(Map<Long, OfflineFile> files, int uid, Priority priority, Listener listener) {
         List<Piece> pieces = new ArrayList<>();
-        for (List<OfflineFile> batch : SmallStaging.batches(staging, List.copyOf(own.values()))) {
-            batch.forEach(file -> own.remove(file.ino()));
-            pieces.add(new Piece(batch, null, uid, Priority.REQUEST, listener, true));
+        for (List<OfflineFile> batch : SmallStaging.batches(staging, List.copyOf(files.values()))) {
+            batch.forEach(file -> files.remove(file.ino()));
+            pieces.add(new Piece(batch, null, uid, priority, listener, true));
         }
-        own.values().stream()
+        files.values().stream()
                 .sorted(OfflineFile.STORE_ORDER)
-                .forEach(file -> pieces.add(
-                        new Piece(List.of(file), new StageJob(staging, file), uid, Priority.REQUEST, listener, true)));
-        enqueue(pieces, false);
+                .forEach(file -> pieces.add(new Piece(
+                        List.of(file), new StageJob(staging(priority), file), uid, priority, listener, true)));
+        return pieces;
+    }
+
+    private Staging staging(Priority priority) {
+        return priority == Priority.AHEAD ? ahead : staging;
     }
 
     /**
@@ -433,11 +448,11 @@ public final class RecallQueue {
 
     private StoreLink.@Nullable Slot slot(Route route, Lane lane) {
         ArchiveStore store = stores.store(lane.store);
-        long bytes = Objects.requireNonNull(waiting.get(route))
+        Piece next = Objects.requireNonNull(waiting.get(route))
                 .firstEntry()
                 .getValue()
-                .element()
-                .bytes();
+                .element();
+        long bytes = next.job == null ? Math.min(next.bytes(), MAX_EXTRA_BYTES) : next.bytes();
         return store == null || bytes > MAX_EXTRA_BYTES
                 ? null
                 : store.links()
@@ -532,10 +547,14 @@ public final class RecallQueue {
 
     /** Stages a batch, and returns whether all its files are online. Each file that has no result yet gets a job. */
     private boolean runBatch(Piece piece) throws FsException, IOException {
-        Map<Long, RecallResult> results = staging.stageBatch(piece.files);
+        if (piece.priority == Priority.AHEAD) {
+            piece.files.forEach(file -> inBatchesAhead.add(file.ino()));
+        }
+        Map<Long, RecallResult> results = staging(piece.priority).stageBatch(piece.files);
         List<Piece> jobs = new ArrayList<>();
         for (OfflineFile file : piece.files) {
-            RecallResult result = results.get(file.ino());
+            RecallResult result = results.getOrDefault(
+                    file.ino(), piece.priority == Priority.AHEAD ? new RecallResult.Later(null) : null);
             if (result == null) {
                 jobs.add(piece.next(file, new StageJob(staging, file)));
             } else {
@@ -543,7 +562,8 @@ public final class RecallQueue {
             }
         }
         enqueue(jobs, true);
-        return jobs.isEmpty() && results.values().stream().allMatch(RecallResult.Staged.class::isInstance);
+        return results.size() == piece.files.size()
+                && results.values().stream().allMatch(RecallResult.Staged.class::isInstance);
     }
 
     private RecallResult toLane(Piece piece, OfflineFile file, RecallResult result) {
@@ -584,6 +604,7 @@ public final class RecallQueue {
                     recalled.remove(file.ino(), piece.job);
                 }
                 if (piece.priority != Priority.PROGRAM) {
+                    inBatchesAhead.remove(file.ino());
                     requested.remove(file.ino());
                 }
             }

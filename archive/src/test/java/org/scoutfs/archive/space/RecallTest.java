@@ -202,6 +202,21 @@ class RecallTest {
     }
 
     @Test
+    void aLongWalkGetsLargerFilesAndTheNextPacksToo() throws Exception {
+        f.run(() -> {
+            List<Long> files = new ArrayList<>(f.released(300, 100));
+            List<Long> later = new ArrayList<>(f.released(1, 2 << 20));
+            later.addAll(f.released(20, 100));
+
+            assertThat(read(ALICE, files.subList(0, 200))).isEqualTo("done");
+            assertThat(f.online(later)).isEmpty();
+            assertThat(read(ALICE, files)).isEqualTo("done");
+
+            assertThat(f.online(later)).isEqualTo(later);
+        });
+    }
+
+    @Test
     void nothingIsReadAheadIntoTightSpace() throws Exception {
         f.run(() -> {
             List<Long> files = f.released(20, 100);

@@ -4,9 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /** The memory that all transfers of a process share. Thread-safe. */
 public final class MemoryBudget {
-    /** The budget of this JVM: 256 MiB, or a quarter of a smaller heap. */
+    /** The budget of this JVM: 192 MiB, or a quarter of a smaller heap. */
     public static final MemoryBudget OF_PROCESS =
-            new MemoryBudget(Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4));
+            new MemoryBudget(Math.min(192L << 20, Runtime.getRuntime().maxMemory() / 4));
 
     private final long totalBytes;
 

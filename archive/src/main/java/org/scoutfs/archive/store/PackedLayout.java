@@ -28,7 +28,7 @@ final class PackedLayout implements Layout {
      */
     private static final String BLOCKS_SUFFIX = ".b";
 
-    /** The size above which a bucket gets an object in parts, so that another process can resume the upload. */
+    /** The size above which another process can resume the upload of an object into a bucket. */
     private static final long RESUMED_BYTES = 16L << 20;
 
     private final ObjectStorage storage;

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.Ahead;
 import org.scoutfs.archive.backend.DamagedObjectException;
+import org.scoutfs.archive.backend.PartBuffers;
 import org.scoutfs.archive.backend.StoreLink;
 
 /**
@@ -18,7 +19,10 @@ public final class StoredObject implements AutoCloseable {
     private final ObjectTable table;
 
     /** Fetches the parts that are expected. It is null until the caller expects more than the part that it reads. */
-    private @Nullable Ahead<MemorySegment> ahead;
+    private @Nullable Ahead<byte[]> ahead;
+
+    /** The part that was fetched ahead and returned last. */
+    private byte @Nullable [] lent;
 
     private long expectedEnd;
     private volatile Replacement replacement = () -> null;
@@ -33,7 +37,7 @@ public final class StoredObject implements AutoCloseable {
     }
 
     /** The stored parts that are {@linkplain #expect expected}. */
-    private final class Parts implements Ahead.Steps<MemorySegment> {
+    private final class Parts implements Ahead.Steps<byte[]> {
         @Override
         public long next(long from) {
             long part = from < expectedEnd ? table.nextStored(from) : expectedEnd;
@@ -46,8 +50,9 @@ public final class StoredObject implements AutoCloseable {
         }
 
         @Override
-        public MemorySegment run(long part, StoreLink.Slot slot) throws IOException {
-            MemorySegment read = readStored(part, MemorySegment.ofArray(new byte[(int) table.partBytes(part)]));
+        public byte[] run(long part, StoreLink.Slot slot) throws IOException {
+            byte[] read = PartBuffers.take((int) table.partBytes(part));
+            readStored(part, MemorySegment.ofArray(read));
             slot.moved(table.storedBytes(part));
             return read;
         }
@@ -166,8 +171,12 @@ public final class StoredObject implements AutoCloseable {
         if (ahead == null && expectedEnd > part + 1 && !store.layout().needsDrives()) {
             ahead = new Ahead<>(store.links().down(), new Parts());
         }
-        MemorySegment fetched = ahead == null ? null : ahead.take(part);
-        return fetched == null ? readStored(part, buffer) : fetched;
+        if (lent != null) {
+            PartBuffers.give(lent);
+            lent = null;
+        }
+        lent = ahead == null ? null : ahead.take(part);
+        return lent == null ? readStored(part, buffer) : MemorySegment.ofArray(lent);
     }
 
     /** Copies a borrowed part to the start of a buffer, unless it is there already. */

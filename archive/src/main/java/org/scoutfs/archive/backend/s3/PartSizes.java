@@ -20,7 +20,7 @@ final class PartSizes {
      * The usual part size: it needs few requests, and a retry repeats little. Servers refuse parts below 5 MiB, except
      * the last.
      */
-    private static final int USUAL = 16 << 20;
+    private static final int USUAL = 8 << 20;
 
     private static final int STEP = 1 << 20;
 

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.scoutfs.archive.backend.ObjectStorage;
+import org.scoutfs.archive.backend.PartBuffers;
 import org.scoutfs.archive.backend.RejectedObjectException;
 import org.scoutfs.archive.backend.StoreLink;
 import org.scoutfs.archive.backend.Transfer;
@@ -24,7 +25,7 @@ final class S3Upload implements ObjectStorage.Upload {
     private static final int MIN_BUFFER = 64 << 10;
 
     /** A part grows in steps of this size, so that an object which is shorter than expected wastes little. */
-    private static final int MAX_BUFFER = 4 << 20;
+    private static final int MAX_BUFFER = PartBuffers.BYTES;
 
     private final S3Bucket bucket;
     private final String name;
@@ -81,7 +82,7 @@ final class S3Upload implements ObjectStorage.Upload {
         long written = startedBytes + filled;
         long wanted = written + neededBytes <= MIN_BUFFER ? 0 : Math.max(neededBytes, expectedBytes - written);
         int bytes = Math.min(Math.clamp(wanted, MIN_BUFFER, MAX_BUFFER), partBytes - filled);
-        part.add(ByteBuffer.allocate(bytes));
+        part.add(ByteBuffer.wrap(PartBuffers.take(bytes)));
     }
 
     /** Returns the collected bytes, and begins the next part. */
@@ -136,14 +137,21 @@ final class S3Upload implements ObjectStorage.Upload {
         int number = ++startedParts;
         Body full = takePart();
         inFlight.add(link.start(slot, own -> {
-            CompletedPart done = upload.send(number, full);
+            CompletedPart done = send(upload, number, full);
             own.moved(partBytes);
             return done;
         }));
     }
 
     private void sendOnThisThread(S3Parts upload) throws IOException {
-        sent.add(upload.send(++startedParts, takePart()));
+        sent.add(send(upload, ++startedParts, takePart()));
+    }
+
+    /** A try that was given up may still read the buffers, but the server refuses its bytes if they change. */
+    private static CompletedPart send(S3Parts upload, int number, Body part) throws IOException {
+        CompletedPart done = upload.send(number, part);
+        part.buffers().forEach(buffer -> PartBuffers.give(buffer.array()));
+        return done;
     }
 
     private void awaitOldest() throws IOException {

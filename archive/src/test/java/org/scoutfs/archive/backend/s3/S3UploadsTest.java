@@ -26,7 +26,7 @@ import org.scoutfs.host.Host;
 /** Which requests uploads cost, and what becomes of unfinished ones. */
 @Tag("slow")
 class S3UploadsTest extends S3Fixture {
-    private static final byte[] CONTENTS = random(50 * MIB, 5);
+    private static final byte[] CONTENTS = random(25 * MIB, 5);
 
     private long partsSent() {
         return faulty.heard().stream()
@@ -42,7 +42,7 @@ class S3UploadsTest extends S3Fixture {
 
     @Test
     void whatAKilledProcessHasSentIsNotSentAgain() throws IOException {
-        beginAndDie("objects/a", 33 * MIB);
+        beginAndDie("objects/a", 17 * MIB);
         assertThat(partsSent()).isEqualTo(2);
         try (ObjectStorage next = client.open(store)) {
             assertThat(next.removeLeftovers()).isZero();
@@ -90,10 +90,10 @@ class S3UploadsTest extends S3Fixture {
 
     @Test
     void otherContentsAreSentAgain() throws IOException {
-        beginAndDie("objects/a", 33 * MIB);
+        beginAndDie("objects/a", 17 * MIB);
         faulty.heard();
         byte[] changed = CONTENTS.clone();
-        changed[20 * MIB] ^= 1;
+        changed[10 * MIB] ^= 1;
         try (ObjectStorage next = client.open(store)) {
             write(next, "objects/a", changed);
             assertThat(partsSent()).isEqualTo(3);
@@ -128,9 +128,9 @@ class S3UploadsTest extends S3Fixture {
         try (ObjectStorage storage = client.open(store);
                 ObjectStorage.Upload one = storage.create("a", CONTENTS.length);
                 ObjectStorage.Upload two = storage.create("a", other.length)) {
-            for (int at = 0; at < CONTENTS.length; at += 10 * MIB) {
-                one.write(ByteBuffer.wrap(CONTENTS, at, 10 * MIB));
-                two.write(ByteBuffer.wrap(other, at, 10 * MIB));
+            for (int at = 0; at < CONTENTS.length; at += 5 * MIB) {
+                one.write(ByteBuffer.wrap(CONTENTS, at, 5 * MIB));
+                two.write(ByteBuffer.wrap(other, at, 5 * MIB));
             }
             one.finish();
             assertThat(read(storage, "a", CONTENTS.length)).isEqualTo(CONTENTS);
@@ -154,7 +154,7 @@ class S3UploadsTest extends S3Fixture {
     /** The server's clock counts, and it is the server that gives it. */
     @Test
     void whatNobodyGoesOnWithIsRemovedAfterADay() throws IOException {
-        beginAndDie("objects/a", 33 * MIB);
+        beginAndDie("objects/a", 17 * MIB);
         try (ObjectStorage next = client.open(store)) {
             assertThat(next.removeLeftovers()).isZero();
             faulty.answer(
@@ -164,7 +164,7 @@ class S3UploadsTest extends S3Fixture {
                     request -> faulty.forward(request).with("Date: Fri, 21 Dec 2040 00:00:00 GMT"));
             assertThat(next.removeLeftovers()).as("looks once an hour").isZero();
             clock.pass(3600);
-            assertThat(next.removeLeftovers()).isEqualTo(32L * MIB);
+            assertThat(next.removeLeftovers()).isEqualTo(16L * MIB);
             faulty.heard();
             write(next, "objects/a", CONTENTS);
             assertThat(partsSent()).isEqualTo(4);
@@ -185,7 +185,7 @@ class S3UploadsTest extends S3Fixture {
 
     @Test
     void partsAreAsLargeAsTheyMustBe() throws IOException {
-        assertThat(PartSizes.of("a", 0)).isEqualTo(16 * MIB);
+        assertThat(PartSizes.of("a", 0)).isEqualTo(8 * MIB);
         long seed = new Random().nextLong();
         for (long length :
                 new Random(seed).longs(1000, 1, PartSizes.LONGEST_OBJECT).toArray()) {

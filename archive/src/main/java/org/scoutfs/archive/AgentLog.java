@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.scoutfs.common.progress.LiveLine;
 import org.scoutfs.common.value.ByteSizes;
 
@@ -120,9 +121,18 @@ public final class AgentLog {
                 archivedBytes.size() > 1 ? "; an archived file counts once for each store" : "");
     }
 
-    public synchronized void progress(String text) {
+    public void progress(String text) {
+        progress(() -> text);
+    }
+
+    /**
+     * Works like {@link #progress(String)} for a caller that reports each file. The text is made only for a terminal.
+     */
+    public void progress(Supplier<String> text) {
         if (terminal) {
-            live.show("  " + text);
+            synchronized (this) {
+                live.show("  " + text.get());
+            }
         }
     }
 

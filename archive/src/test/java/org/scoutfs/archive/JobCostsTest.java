@@ -48,8 +48,8 @@ class JobCostsTest {
 
     /** The requests that the jobs may take on the larger site. */
     private static final Map<String, Long> MOST = Map.of(
-            "undelete", 17L,
-            "log", 20L,
+            "undelete", 22L,
+            "log", 23L,
             "prune", 155L,
             "search", 11L,
             "restore", 7L,

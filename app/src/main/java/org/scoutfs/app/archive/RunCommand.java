@@ -108,8 +108,9 @@ public final class RunCommand extends CommandWithHelp implements Callable<Intege
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = AgentOptions.INTERVAL_SECONDS + "s",
-            description = "Poll for changed files this often, and before each state of the catalog. Default:"
-                    + " ${DEFAULT-VALUE}.")
+            description =
+                    "Poll for changed files this often, and before each state of the catalog. While no file changes,"
+                            + " the agent polls five times as often. Default: ${DEFAULT-VALUE}.")
     private long interval;
 
     @Option(

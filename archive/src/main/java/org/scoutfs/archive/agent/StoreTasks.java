@@ -34,6 +34,9 @@ final class StoreTasks {
     /** How long the catalog waits for the archivers to complete their packs before it writes a state. */
     private static final long FLUSH_MS = 10_000;
 
+    /** The number of polls in each interval while no file changes. */
+    private static final int IDLE_POLLS = 5;
+
     private static final long CATALOG_POLL_MS = 1000;
     private static final long FIRST_STANDBY_MS = 5000;
 
@@ -200,7 +203,9 @@ final class StoreTasks {
         }
         standbyMs = 0;
         long pauseMs = hurried && isHeld() ? Math.min(options.intervalMs(), options.pollMs()) : options.intervalMs();
-        return work.archiver().isBehind() ? 0 : pauseMs;
+        // A poll takes cluster locks from the hosts that write. While none does, it is cheap.
+        long idleMs = Math.min(pauseMs, Math.max(options.pollMs(), options.intervalMs() / IDLE_POLLS));
+        return work.archiver().isBehind() ? 0 : isHeld() && work.archiver().isIdle() ? idleMs : pauseMs;
     }
 
     /** Runs {@link StoreWork#pass}, after any other pass for this store has ended. */

@@ -85,6 +85,7 @@ public final class Archiver implements AutoCloseable {
     private @Nullable Cursor cursor;
 
     private volatile boolean behind;
+    private boolean idle;
 
     /** Whether the work that the last pass has left is for files on the data device. */
     private volatile boolean behindOnDisk;
@@ -220,6 +221,7 @@ public final class Archiver implements AutoCloseable {
             Cursor at = cursor == null ? resume() : cursor;
             long start = clock.nanoTime();
             expeditePending();
+            idle = true;
             boolean more;
             boolean first = true;
             do {
@@ -247,6 +249,8 @@ public final class Archiver implements AutoCloseable {
                 awaitWriter(at);
             } else if (flush) {
                 writer.flush();
+            } else if (!more) {
+                writer.caughtUp();
             }
             collect();
             save(at);
@@ -258,6 +262,11 @@ public final class Archiver implements AutoCloseable {
                 close();
             }
         }
+    }
+
+    /** Whether the last pass has found no change in the index. */
+    public boolean isIdle() {
+        return idle;
     }
 
     /** Whether the last pass ended before it reached the end of the index, so that the next pass is due at once. */
@@ -337,6 +346,7 @@ public final class Archiver implements AutoCloseable {
         if (batch.isEmpty()) {
             return false;
         }
+        idle = false;
         for (int count = 1; !batch.isEmpty(); count++) {
             add(at, batch);
             batch = count < MAX_BATCHES && writer.wantsMore() ? at.index.next() : List.of();
@@ -505,7 +515,7 @@ public final class Archiver implements AutoCloseable {
 
             case WRITTEN -> throw new IllegalStateException("inode " + ino + " has not got its record");
         }
-        log.progress("archived " + Counted.of(log.get(AgentCount.FILES_ARCHIVED), "file"));
+        log.progress(() -> "archived " + Counted.of(log.get(AgentCount.FILES_ARCHIVED), "file"));
     }
 
     private void skip() {

@@ -35,6 +35,11 @@ import org.scoutfs.error.FsException;
  * take over part of a backlog, and set the records of those files themselves.
  */
 final class ObjectsWriter implements StoreWriter {
+    /**
+     * The last pack of so many bytes does not wait for other files, since one more object adds little to their cost.
+     */
+    private static final long BURST_BYTES = PackWriter.FULL_BYTES / 2;
+
     /** How long a small file waits for other files to fill its pack. */
     private static final long PACK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -288,6 +293,13 @@ final class ObjectsWriter implements StoreWriter {
     @Override
     public void flush() throws IOException {
         confirm(packer.finish());
+    }
+
+    @Override
+    public void caughtUp() throws IOException {
+        if (packer.gatheredBytes() >= BURST_BYTES) {
+            flush();
+        }
     }
 
     private void confirm(List<Result.Written> packed) {

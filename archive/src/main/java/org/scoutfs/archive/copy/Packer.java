@@ -36,6 +36,7 @@ final class Packer implements AutoCloseable {
     private final Map<Long, Result.Written> files = new LinkedHashMap<>();
     private @Nullable PackWriter pack;
     private long sinceNanos;
+    private long gatheredBytes;
 
     /** The full pack that is being completed in the background. */
     private @Nullable Transfer<List<Result.Written>> previous;
@@ -72,6 +73,12 @@ final class Packer implements AutoCloseable {
         Copier.Copied copy =
                 new Copier.Copied(open.add(file.object()), file.object().sha256());
         files.put(file.ino(), new Result.Written(file.ino(), file.state(), copy));
+        gatheredBytes += file.object().bytes().length;
+    }
+
+    /** Returns the bytes that were added since all packs were last complete. */
+    long gatheredBytes() {
+        return gatheredBytes;
     }
 
     boolean isFull() {
@@ -150,6 +157,7 @@ final class Packer implements AutoCloseable {
     public void close() throws IOException {
         PackWriter open = pack;
         pack = null;
+        gatheredBytes = 0;
         files.clear();
         try (open) {
             // Wait, so that no upload of this archiver goes on after the store's lock is given up.

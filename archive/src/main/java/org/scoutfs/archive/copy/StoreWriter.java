@@ -92,6 +92,9 @@ public interface StoreWriter extends AutoCloseable {
      */
     List<Done> confirmed() throws FsException, IOException, InterruptedException;
 
+    /** Hears that no further file is due for now. */
+    default void caughtUp() throws IOException {}
+
     /** Completes the files that were gathered so far, if that is cheap, so that they can be confirmed now. */
     void flush() throws IOException;
 

@@ -293,7 +293,7 @@ public final class BulkStage implements AutoCloseable {
             if (death != null) {
                 throw new IllegalStateException("a thread that stages has died: " + death, death);
             }
-            log.progress("staged " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "
+            log.progress(() -> "staged " + Counted.of(log.get(AgentCount.FILES_STAGED), "file") + ", "
                     + ByteSizes.humanSpaced(log.get(AgentCount.BYTES_STAGED)));
             return false;
         });

@@ -227,7 +227,7 @@ public final class Findings implements Fill.Outcomes, AutoCloseable {
     void sound(Row row, long dataBytes) {
         count(row, new VerifyState.Round(0, 1, dataBytes, 0, 0));
         sizeBytes += row.want().isPresent() ? row.record().size() : 0;
-        log.progress(
+        log.progress(() ->
                 "verified " + Counted.of(counts.copies(), "object") + ", " + ByteSizes.humanSpaced(counts.bytes()));
         if (writes
                 && row.want().isPresent()

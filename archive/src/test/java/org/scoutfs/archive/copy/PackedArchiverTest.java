@@ -17,6 +17,7 @@ import org.scoutfs.archive.AgentCount;
 import org.scoutfs.archive.AgentFixture;
 import org.scoutfs.archive.FakeVolume;
 import org.scoutfs.archive.space.Releaser;
+import org.scoutfs.archive.store.PackWriter;
 
 /**
  * Small files share objects, and are treated the same on mounts that take many with one call and on those that do not.
@@ -57,6 +58,24 @@ class PackedArchiverTest {
             f.staging().stageNow(ino);
             assertThat(f.volume.inode(ino).bytes).isEqualTo(contents).isNotEqualTo(new byte[contents.length]);
         }
+    }
+
+    @Test
+    void theLastPackOfABurstDoesNotWaitForOtherFiles() throws Exception {
+        Archiver archiver = f.archiver(f.store(), List.of(f.store()), new CopyOptions(0, false, 1));
+        f.volume.create(bytes(1, 100));
+        archiver.pass(false);
+        assertThat(archiver.isIdle()).isFalse();
+        archiver.pass(false);
+        assertThat(archiver.isIdle()).isTrue();
+        assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isZero();
+
+        for (int i = 0; i < 32; i++) {
+            f.volume.create(bytes(i, PackWriter.FILE_BYTES));
+        }
+        archiver.pass(false);
+
+        assertThat(f.log.get(AgentCount.FILES_ARCHIVED)).isEqualTo(33);
     }
 
     @Test

@@ -46,8 +46,12 @@ public record FileState(String path, FileFacts facts) implements Row {
     }
 
     String state() {
+        return state(copies());
+    }
+
+    private String state(long copies) {
         if (!hasOfflineBlocks()) {
-            return copies() > 0 ? "archived" : "online";
+            return copies > 0 ? "archived" : "online";
         }
         return isRequested(IndexMark.Kind.STAGE) ? "staging" : hasOnlineBlocks() ? "partial" : "offline";
     }
@@ -117,12 +121,14 @@ public record FileState(String path, FileFacts facts) implements Row {
         if (isRequested(IndexMark.Kind.RELEASE)) {
             notes.add("release requested");
         }
-        if (!problem().isEmpty()) {
-            notes.add(problem());
+        String problem = problem();
+        if (!problem.isEmpty()) {
+            notes.add(problem);
         }
+        long copies = copies();
         return line(
-                state(),
-                Long.toString(copies()),
+                state(copies),
+                Long.toString(copies),
                 ByteSizes.humanSpaced(facts.stat().size()),
                 ShownText.of(path + (notes.isEmpty() ? "" : "  (" + String.join("; ", notes) + ")")));
     }

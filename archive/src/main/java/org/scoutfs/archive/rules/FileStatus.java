@@ -162,11 +162,12 @@ public record FileStatus(FileFacts facts, Rule rule, Set<Long> wanted, Set<Long>
 
     /** Whether the contents do not have the SHA-256 that a user has given. */
     public boolean hasWrongSum() {
+        if (facts.attribute(FileFacts.GIVEN_SUM) == null) {
+            return false;
+        }
         List<ArchiveRecord> records = ArchiveRecord.copies(facts);
         return records.stream().anyMatch(this::hasOtherSum)
-                || records.isEmpty()
-                        && facts.attribute(FileFacts.GIVEN_SUM) != null
-                        && facts.attribute(GivenSum.WRONG_MARK) != null;
+                || records.isEmpty() && facts.attribute(GivenSum.WRONG_MARK) != null;
     }
 
     private boolean hasOtherSum(ArchiveRecord record) {

@@ -51,7 +51,7 @@ public record ArchiveRecord(
     /**
      * The records that were parsed last, which take up to 3 MiB. A release and a review ask many times for the record
      * of each file of a batch. Without this, the agent spends two fifths of its time for small files on parsing
-     * ({@code bench/run transfers small}).
+     * ({@code bench/run archive local}).
      */
     private static final AtomicReferenceArray<@Nullable Parsed> RECENT = new AtomicReferenceArray<>(4096);
 
@@ -188,8 +188,7 @@ public record ArchiveRecord(
     private static void add(long ino, String name, Supplier<String> value, Map<ArchiveRecord, Boolean> to) {
         boolean interim = name.endsWith(INTERIM);
         String plain = interim ? name.substring(0, name.length() - INTERIM.length()) : name;
-        // A pass over a catalog sees each record once, so it bypasses the cache.
-        ArchiveRecord record = isRecordName(plain) ? parseWords(value.get()) : null;
+        ArchiveRecord record = isRecordName(plain) ? parse(value.get()) : null;
         if (record != null && record.object().ino() == ino) {
             to.merge(record, interim, Boolean::logicalAnd);
         }
@@ -225,8 +224,10 @@ public record ArchiveRecord(
      * count.
      */
     public static List<ArchiveRecord> copies(FileFacts file) {
-        VolumeFile.State state = VolumeFile.State.of(file);
-        return all(file).stream().filter(record -> record.covers(state)).toList();
+        List<ArchiveRecord> records = all(file);
+        records.removeIf(record ->
+                record.version() != file.version() || record.size != file.stat().size());
+        return records;
     }
 
     /** Whether another record, which the inode has at the same time, refers to the same contents. */

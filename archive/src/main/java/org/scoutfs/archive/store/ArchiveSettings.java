@@ -193,7 +193,7 @@ public record ArchiveSettings(
             return new HashSet<>();
         }
         return Stream.of(line.split(" "))
-                .filter(word -> word.matches("\\p{XDigit}{16}"))
+                .filter(word -> word.length() == 16 && word.chars().allMatch(HexFormat::isHexDigit))
                 .map(HexFormat::fromHexDigitsToLong)
                 .collect(Collectors.toSet());
     }

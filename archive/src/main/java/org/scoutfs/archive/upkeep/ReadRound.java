@@ -112,7 +112,9 @@ final class ReadRound {
         }
         isComplete = cursor.startsWith(EARLIER)
                 && (hasPast || budget == null)
-                && readHalf(held, scan, EARLIER, due.and(row -> !row.want().isPresent()));
+                && (!held.hasPast()
+                        || readHalf(
+                                held, scan, EARLIER, due.and(row -> !row.want().isPresent())));
     }
 
     /** Returns the inodes whose copies were read. It also adds up what all copies would cost. */

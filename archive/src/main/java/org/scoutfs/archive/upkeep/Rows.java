@@ -24,6 +24,7 @@ final class Rows implements AutoCloseable {
     private final Wants wants;
     private final SortedLines lines = new SortedLines(Wants.MEMORY_BYTES);
     private long count;
+    private boolean hasPast;
 
     /**
      * A wanted copy.
@@ -75,8 +76,18 @@ final class Rows implements AutoCloseable {
 
     void add(Row row) throws IOException {
         lines.add(String.join(
-                "|", row.key(), wants.encode(row.want), row.at.toString(), URLEncoder.encode(row.failure, UTF_8)));
+                "|",
+                row.key(),
+                wants.encode(row.want),
+                row.at.equals(row.record().location()) ? "" : row.at.toString(),
+                URLEncoder.encode(row.failure, UTF_8)));
         count++;
+        hasPast |= !row.want.isPresent();
+    }
+
+    /** Returns whether any row is wanted only by the past. */
+    boolean hasPast() {
+        return hasPast;
     }
 
     long count() {
@@ -85,7 +96,9 @@ final class Rows implements AutoCloseable {
 
     private Row decode(String line) {
         String[] words = line.split("\\|", -1);
-        return new Row(wants.decode(words[1]), CopyLocation.parse(words[2]), URLDecoder.decode(words[3], UTF_8));
+        Want want = wants.decode(words[1]);
+        CopyLocation at = words[2].isEmpty() ? want.record().location() : CopyLocation.parse(words[2]);
+        return new Row(want, at, URLDecoder.decode(words[3], UTF_8));
     }
 
     /** Returns a reader of the rows of each object. It has to be asked in the order of their names. */

@@ -8,8 +8,8 @@ import java.lang.classfile.constantpool.PoolEntry;
 
 /** What short commands use. The JVM loads all of a class archive at each start, so theirs has no more than this. */
 final Pattern SHORT = Pattern.compile("org/scoutfs/((common/\\w+|format|block|btree|device|catalog|host|libc|counter"
-        + "|app/(status|facts|mounted)|archive/(pool|status|volume|store|rules|storage|record|roster|review|transfer))/"
-        + "|bulk/File|fuse/mount/MountTable)[^/]*");
+        + "|app/(status|facts|mounted|usercommands)|archive/(volume|store|rules))/"
+        + "|bulk/(File|Bulk|Walk|User)|app/bulk/(Usage|Bulk|VolumeDirectory)|fuse/mount/MountTable)[^/]*");
 
 /**
  * Lists the classes of ScoutFS for each profile of the launcher, and prepares picocli's jar for the class archives

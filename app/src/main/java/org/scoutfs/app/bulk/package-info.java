@@ -9,8 +9,8 @@
  * {@link org.scoutfs.app.bulk.BatchRunner} runs wherever the copy goes. What is copied comes from a tree of this
  * machine ({@code LocalSource}), from a mounted volume in batches ({@code VolumeSource}), or from a tar archive.
  *
- * <p>{@code archive undelete} and {@code rollback} restore files by system calls instead ({@code RestoredTree}): each
- * gets its name only when it is complete, which batches cannot do.
+ * <p>{@code archive undelete} and {@code rollback} restore files by system calls ({@code RestoredTree}), and the plain
+ * small ones of a volume in batches ({@code SmallRestores}). Each gets its name only when it is complete.
  */
 @NullMarked
 package org.scoutfs.app.bulk;

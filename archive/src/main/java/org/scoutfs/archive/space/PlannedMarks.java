@@ -18,8 +18,8 @@ import org.scoutfs.format.IndexMark;
 
 /**
  * Updates the marks of small files, and ends their stage requests, in the call that stages them. This optimization
- * saves each file one change and one read of its facts, which is a quarter of the time ({@code bench/run transfers
- * small}). Thread-safe.
+ * saves each file one change and one read of its facts, which is a quarter of the time ({@code bench/run archive
+ * local}). Thread-safe.
  *
  * <p>The mount changes the marks after the contents, so a crash that loses the contents leaves the request. The next
  * pass through the index ends a request that has stayed, and the review corrects the marks of a file that has changed

@@ -93,7 +93,7 @@ final class ReleaseChecker {
 
     /**
      * Returns a helper that checks batches in the background, before their turn comes. This optimization keeps many
-     * files in flight, and so releases them into a distant bucket eight times as fast ({@code bench/run far}).
+     * files in flight, and so releases them into a distant bucket eight times as fast ({@code bench/run archive far}).
      */
     OrderedRequests<CopyCheck, CopyCheck> ahead(List<CopyCheck> checks) {
         return new OrderedRequests<>(

@@ -30,7 +30,8 @@ import org.scoutfs.error.FsException;
 
 /**
  * Stages many small files with one call to the mount. Together with the shared request of {@link Neighbours}, this
- * optimization is several times as fast as a {@link StageJob} for each file ({@code bench/run recall}). Thread-safe.
+ * optimization is several times as fast as a {@link StageJob} for each file ({@code bench/run archive local}).
+ * Thread-safe.
  */
 final class SmallStaging {
     /** The maximum number of files in one call to the mount. */

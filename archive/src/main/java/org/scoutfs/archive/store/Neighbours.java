@@ -21,7 +21,7 @@ import org.scoutfs.archive.store.BatchReader.Item;
 
 /**
  * Lets the {@link CopyReader}s of small files that are neighbours in a pack share one request. With it, staging small
- * files is several times as fast ({@code bench/run recall}).
+ * files is several times as fast ({@code bench/run archive local}).
  *
  * <p>The first reader that opens a copy fetches its neighbours too. The others then find their contents in memory, or
  * learn that the pack is cold or the store is down. Any other failure may concern only some of the copies, and a repair

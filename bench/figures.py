@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures the figures of docs/dev/benchmarks.md, and prints them as Markdown with commit, machine and spread. Progress goes to stderr.
 
-Needs root, an idle machine, up to two hours, 60 GiB of disk, and the programs that the scripts of the parts name in their first lines.
-BENCH_ROUNDS has the rounds of the parts archive, far and movers, default 3.
+Needs root, an idle machine, up to three hours, 60 GiB of disk, and the programs that the scripts of the parts name in their first lines.
+BENCH_ROUNDS has the rounds of the part movers, default 3.
 """
 
 import argparse
@@ -21,20 +21,6 @@ from ratios import Results, change, table
 
 ROOT = Path(__file__).resolve().parent.parent
 ARCHIVE_ROUNDS = int(os.environ.get("BENCH_ROUNDS", 3))
-# Title, number of files, KiB of each.
-TREES = [("100,000 files of 4 KiB", 100_000, 4), ("4 files of 256 MiB", 4, 256 * 1024)]
-# Our step and that of restic, as recall.sh names them.
-STEPS = {"store": ("archive run --once", "restic backup"), "recall": ("archive stage DIR", "restic restore, to local disk")}
-# Title, number of files, MiB of each.
-FAR_TREES = [("one file of 512 MiB", 1, 512), ("200 files of 2 MiB", 200, 2)]
-# Our step and that of the peer, as far.sh names them.
-FAR_STEPS = {
-    "store": ("archive run --once", "rclone copy, to the bucket"),
-    "stage": ("archive stage DIR", "rclone copy, from the bucket"),
-    "a program reads": ("a program reads them in turn", "rclone copy, from the bucket"),
-    "release": ("archive release DIR", "archive run --once"),
-    "a bare client stores": ("a client that only transfers", "rclone copy, to the bucket"),
-}
 # The versions of the peers, as the scripts have printed them.
 versions: set[str] = set()
 
@@ -63,33 +49,17 @@ def tables(*command: str) -> None:
     print("\n" + "".join(lines[first:]), end="")
 
 
-def compare(title: str, steps: dict[str, tuple[str, str]], *command: str, **environment: str) -> list[list[str]]:
+def compare(title: str, steps: dict[str, tuple[str, str]], *command: str) -> list[list[str]]:
     """Runs a script several times, and returns a row for each of our steps beside that of the peer."""
     seconds: dict[str, list[float]] = {}
     for _ in range(ARCHIVE_ROUNDS):
-        for line in run(*command, **environment):
+        for line in run(*command):
             if found := re.match(r"(.*?) +(\d+) ms ", line):
                 seconds.setdefault(found[1], []).append(int(found[2]) / 1000)
     return [
         [f"{step} {title}", *(f"{statistics.median(seconds[name]):.1f} s" for name in (ours, peer)), change(seconds[peer], seconds[ours])]
         for step, (ours, peer) in steps.items()
     ]
-
-
-def archive() -> None:
-    rows = []
-    for title, files, kib in TREES:
-        rows += compare(title, STEPS, "bench/recall.sh", str(files), "restic", "stage", BENCH_KIB=str(kib))
-    table(["", "scoutfs", "restic", "Ratio of the rates"], rows)
-
-
-def far() -> None:
-    rows = []
-    for title, files, mib in FAR_TREES:
-        rows += compare(title, FAR_STEPS, "bench/far.sh", str(files), str(mib))
-        slower = {"store": FAR_STEPS["store"]}
-        rows += compare(f"{title}, at 10 MB/s", slower, "bench/far.sh", str(files), str(mib), BENCH_MEGABYTES="10")
-    table(["", "scoutfs", "Peer", "Ratio of the rates"], rows)
 
 
 def movers() -> None:
@@ -110,8 +80,7 @@ def parts(before: list[str]) -> dict[str, Callable[[], None]]:
         "sharing": lambda: tables("bench/sharing.sh"),
         "streams": lambda: tables("bench/streams.sh", *before),
         "latency": lambda: tables("bench/streams.sh", "--latency-us", "1000", "--mib", "512", "--columns", "relay,scoutfs"),
-        "archive": archive,
-        "far": far,
+        "archive": lambda: print("\n" + "".join(line for line in run("bench/archive.sh") if line.startswith(("|", "\n", "The agent's"))), end=""),
         "movers": movers,
         "embedded": embedded,
         "locks": lambda: tables("bench/locks.sh", "12"),

@@ -17,7 +17,7 @@ final class HeapWatch {
     /**
      * The young generation may have all of this, so a smaller limit would cause a collection each time that it fills.
      */
-    private static final long MIN_GARBAGE_BYTES = 128L << 20;
+    private static final long MIN_GARBAGE_BYTES = 96L << 20;
 
     /** An agent takes hours to gather that much in the old generation, and would seem to leak all the while. */
     static final long MAX_POLLS = 5 * 60_000 / POLL_MS;

@@ -12,7 +12,7 @@ class HeapWatchTest {
     private static final long MIB = 1 << 20;
 
     @ParameterizedTest
-    @CsvSource({"100, 228, 70", "200, 328, 70", "4000, 6016, 6"})
+    @CsvSource({"100, 196, 90", "200, 300, 90", "4000, 6016, 6"})
     void garbageIsBoundedAndALargeHeapIsCollectedSeldom(long liveMib, long maxMib, int maxCollections) {
         AtomicLong usedMib = new AtomicLong(liveMib);
         AtomicInteger collections = new AtomicInteger();
@@ -43,13 +43,13 @@ class HeapWatchTest {
             peakMib[(int) (poll / HeapWatch.MAX_POLLS)] =
                     Math.max(peakMib[(int) (poll / HeapWatch.MAX_POLLS)], poll < 200 ? 0 : usedMib.get());
         }
-        assertThat(peakMib).containsExactly(200 + 128, 50 + 128);
+        assertThat(peakMib).containsExactly(200 + 100, 50 + 96);
     }
 
     @Test
     void garbageThatGathersSlowlyIsCollectedAllTheSame() {
         AtomicInteger collections = new AtomicInteger();
-        HeapWatch watch = new HeapWatch(() -> 100 * MIB, collections::incrementAndGet);
+        HeapWatch watch = new HeapWatch(() -> 50 * MIB, collections::incrementAndGet);
 
         for (long poll = 0; poll < 3 * HeapWatch.MAX_POLLS; poll++) {
             watch.poll();

@@ -72,7 +72,7 @@ def java_round(times: Times, volume: Volume, plain: Path, disk: Path, java: list
         times.command(f"java.nio.file: {step}", OURS, *java, "NioTree", step, plain, "/tree", volume.meta, volume.data, needed=True)
         times.command(f"java.nio.file: {step}", PEER, *java, "NioTree", step, plain, disk / "tree", durable=disk, needed=True)
     shell = [*java, "org.apache.hadoop.fs.FsShell", f"-Dfs.scoutfs.bench.metadev_path={volume.meta}", f"-Dfs.scoutfs.bench.datadev_path={volume.data}"]
-    for step, *words in (["write", "-put", "-d", plain], ["list", "-count"], ["remove", "-rm", "-r"]) if times.options.wants("Hadoop") else []:
+    for step, *words in (["write", "-put", "-d", str(plain)], ["list", "-count"], ["remove", "-rm", "-r"]) if times.options.wants("Hadoop") else []:
         times.command(f"Hadoop: {step}", OURS, *shell, *words, "scoutfs://bench/tree", needed=True)
         times.command(f"Hadoop: {step}", PEER, *shell, *words, f"file://{disk}/tree", durable=disk, needed=True)
 

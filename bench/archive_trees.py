@@ -41,7 +41,8 @@ def mixed(source: Path, top: Path) -> None:
     found = list(sizes_below(source))
     larger = [(path, size) for path, size in found if SMALL_BYTES < size <= MIXED_BYTES // 8]
     step = max(1, sum(size for _, size in larger) // MIXED_BYTES, len(larger) * 4 // MIXED_FILES)
-    taken, room = [], MIXED_BYTES
+    taken: list[Path] = []
+    room = MIXED_BYTES
     for path, size in larger[::step] + sorted(set(larger) - set(larger[::step]), key=lambda file: (-file[1], file[0])):
         if size <= room - MIXED_FILES * 3000 and len(taken) < MIXED_FILES // 3:
             taken.append(path)

@@ -148,6 +148,7 @@ final class S3Upload implements ObjectStorage.Upload {
     }
 
     /** A try that was given up may still read the buffers, but the server refuses its bytes if they change. */
+    @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
     private static CompletedPart send(S3Parts upload, int number, Body part) throws IOException {
         CompletedPart done = upload.send(number, part);
         part.buffers().forEach(buffer -> PartBuffers.give(buffer.array()));

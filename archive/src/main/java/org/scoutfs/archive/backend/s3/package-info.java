@@ -8,8 +8,8 @@
  *   <li>Nothing outside of the store's prefix is read, written, listed or removed: {@code S3Bucket} makes all keys.
  *   <li>{@code RetriedRequests} sends each request, and decides whether to retry it; the library never retries.
  *   <li>A request fails when no byte has moved for a minute, in either direction: see {@code WriteTimeout}.
- *   <li>Each upload in progress has memory for one part, 8 MiB for objects up to 78 GiB, and up to 525 MiB for those
- *       of 5 TiB.
+ *   <li>Each upload in progress has memory for one part, 8 MiB for objects up to 78 GiB, and up to 525 MiB for those of
+ *       5 TiB.
  *   <li>An unfinished upload stays if the server or this process has failed, and the next writer of the same object
  *       resumes it.
  *   <li>All classes are thread-safe, except {@code S3Upload}.

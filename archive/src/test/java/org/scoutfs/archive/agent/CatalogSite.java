@@ -520,7 +520,10 @@ final class CatalogSite implements AutoCloseable {
             if (method.equals("put") && name.equals("history")) {
                 faults.replace(id, Fault.HANGS_AT_A_TOKEN, Fault.HANGS);
             }
-            if (copySeconds > 0 && method.equals("create") && ObjectStorage.isContents(name)) {
+            // An open pack takes its time when it is completed, which ends with the copy of its index.
+            boolean copies = method.equals("create") && ObjectStorage.isContents(name)
+                    || method.equals("put") && name.startsWith("tables/");
+            if (copySeconds > 0 && copies) {
                 pause(copySeconds);
             }
             while (faults.get(id) == Fault.HANGS) {

@@ -252,7 +252,7 @@ class BucketVersionsTest {
 
         assertThat(storage.versions().makeCurrent(new Version("packs/a", "v", Instant.EPOCH, bytes, "e", false)))
                 .isTrue();
-        assertThat(ranges).hasSize(321).startsWith("bytes=0-16777215").endsWith("bytes=5368709120-5368709120");
+        assertThat(ranges).hasSize(641).startsWith("bytes=0-8388607").endsWith("bytes=5368709120-5368709120");
     }
 
     @Test

@@ -46,13 +46,18 @@ class FullPacksTest {
         void run(int pack) throws Exception;
     }
 
+    /** Makes the files of a full pack, and three more. */
+    private void fill(int filesInPack, int bytes) {
+        byte[] contents = AgentFixture.bytes(1, bytes);
+        for (int i = 0; i < filesInPack + 3; i++) {
+            inos.add(f.volume.create(contents));
+        }
+    }
+
     @BeforeEach
     void make(@TempDir Path dir) throws IOException {
         f = new AgentFixture(dir, true);
-        byte[] contents = AgentFixture.bytes(1, PackWriter.FILE_BYTES);
-        for (int i = 0; i < FILES_IN_PACK + 3; i++) {
-            inos.add(f.volume.create(contents));
-        }
+
         ObjectStorage directory = new DirectoryStorage(f.root, 1);
         ObjectStorage watched = (ObjectStorage) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {ObjectStorage.class}, (_, method, arguments) -> {
@@ -98,6 +103,7 @@ class FullPacksTest {
 
     @Test
     void theNextPackBeginsWhileTheFullOneIsCompleted() throws Exception {
+        fill(FILES_IN_PACK, PackWriter.FILE_BYTES);
         beforeFinish = _ -> assertThat(secondBegun.await(1, TimeUnit.MINUTES)).isTrue();
 
         assertThat(f.archiver(store).pass(true)).isZero();
@@ -108,6 +114,8 @@ class FullPacksTest {
 
     @Test
     void aRunningAgentIsWokenForTheRecordsOfAPackThatEndsAfterItsPass() throws Exception {
+        // A pass would wait for the packs of more bytes.
+        fill(16_000, 10);
         CountDownLatch passEnded = new CountDownLatch(1);
         CountDownLatch woken = new CountDownLatch(1);
         beforeFinish = _ -> assertThat(passEnded.await(1, TimeUnit.MINUTES)).isTrue();
@@ -123,13 +131,14 @@ class FullPacksTest {
         assertThat(woken.await(1, TimeUnit.MINUTES)).isTrue();
         assertThat(archiver.isDue()).isTrue();
         archiver.pass(false);
-        assertThat(soundRecords()).isEqualTo(FILES_IN_PACK);
+        assertThat(soundRecords()).isEqualTo(16_000);
         assertThat(archiver.isDue()).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void theFilesOfAPackThatFailsGetNoRecordsAndComeAgain(int failing) throws Exception {
+        fill(FILES_IN_PACK, PackWriter.FILE_BYTES);
         beforeFinish = pack -> {
             if (pack == failing) {
                 throw new IOException("refused");
